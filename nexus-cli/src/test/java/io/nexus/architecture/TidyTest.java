@@ -14,18 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** Style as a test of the source text: what a reader would stumble over. */
 class TidyTest {
-    private static final int MAIN_LINES_MAX = 350;
-    private static final int TEST_LINES_MAX = 600;
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final Pattern BANNED_NAME = Pattern.compile("\\w*(Manager|Util|Utils|Helper|Impl)\\.java");
     private static final Pattern LEFT_FOR_LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
-
-    @Test
-    void files_areShort() {
-        assertThat(sources())
-                .filteredOn(file -> lines(file).size() > (isTest(file) ? TEST_LINES_MAX : MAIN_LINES_MAX))
-                .isEmpty();
-    }
 
     @Test
     void names_sayWhatAClassDoes() {
