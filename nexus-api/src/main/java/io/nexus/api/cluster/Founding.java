@@ -9,6 +9,7 @@ import io.nexus.api.peer.v1.HelloRequest;
 import io.nexus.api.peer.v1.ReplaceReply;
 import io.nexus.api.peer.v1.ReplaceRequest;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -244,15 +245,17 @@ public final class Founding implements AutoCloseable {
 
     private void draw(StoredIdentity me, Map<String, Answer<HelloReply>> heard) {
         List<NodeEntry> nodes = new ArrayList<>(List.of(terms.self().entry(me.nodeId())));
+        int level = FeatureLevel.HIGHEST;
         for (Answer<HelloReply> answer : heard.values()) {
             HelloReply reply = answer.reply();
             if (reply != null) {
                 nodes.add(PlanWire.fromWire(reply.getNode()));
+                level = Math.min(level, reply.getSupportedFeatureLevel());
             }
         }
         String configured = terms.settings().clusterId();
         String clusterId = configured == null ? UUID.randomUUID().toString() : configured;
-        identity.accept(FoundingPlan.draw(terms, nodes, clusterId));
+        identity.accept(FoundingPlan.draw(terms, nodes, clusterId).withFeatureLevel(level));
         log.atInfo()
                 .addKeyValue("cluster", clusterId)
                 .addKeyValue("nodes", nodes.size())
@@ -287,6 +290,7 @@ public final class Founding implements AutoCloseable {
         String address = cluster.get(replaceAttempts++ % cluster.size());
         ReplaceRequest request = ReplaceRequest.newBuilder()
                 .setNode(PlanWire.toWire(terms.self().entry(me.nodeId())))
+                .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                 .addAllPeers(terms.peers().all())
                 .build();
         gather(List.of(address), to -> wire.replace(to, request), heard -> {

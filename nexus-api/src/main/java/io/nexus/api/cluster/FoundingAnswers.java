@@ -5,6 +5,7 @@ import io.nexus.api.peer.v1.FoundRequest;
 import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.HelloRequest;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,8 @@ final class FoundingAnswers {
                 .setBlank(me.stage() == Stage.BLANK)
                 .setInForce(me.stage().inForce())
                 .setSettings(terms.wire())
+                .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
+                .setFeatureLevel(plan == null ? FeatureLevel.BASE : plan.featureLevel())
                 .build();
     }
 

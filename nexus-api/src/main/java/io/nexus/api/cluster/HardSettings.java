@@ -1,6 +1,7 @@
 package io.nexus.api.cluster;
 
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId UUID text; null: drawn by the founder
  * @param segmentCount 1 to 64
  * @param hashSeed of the ring
- * @param formatVersion of logs and stores, {@link #FORMAT_VERSION} in this release
+ * @param formatVersion {@link #FORMAT_VERSION} for every {@link FeatureLevel} that this build supports: the level may
+ *     rise in the life of a cluster, so nodes negotiate it separately
  * @param virtualNodes points of each node on the ring, positive
  */
 public record HardSettings(
@@ -33,8 +35,8 @@ public record HardSettings(
 
     /** Those of a founded cluster. */
     public static HardSettings of(ClusterPlan plan) {
-        return new HardSettings(
-                plan.clusterId(), plan.segmentCount(), plan.hashSeed(), plan.formatVersion(), plan.virtualNodes());
+        int format = FeatureLevel.isSupported(plan.featureLevel()) ? FORMAT_VERSION : plan.formatVersion();
+        return new HardSettings(plan.clusterId(), plan.segmentCount(), plan.hashSeed(), format, plan.virtualNodes());
     }
 
     /** Each setting in which the two differ, with both values; a cluster id that one leaves open does not differ. */

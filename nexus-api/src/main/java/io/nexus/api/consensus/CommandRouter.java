@@ -1,6 +1,7 @@
 package io.nexus.api.consensus;
 
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -18,4 +19,12 @@ public interface CommandRouter {
      * @param deadlineNanos of {@link System#nanoTime}
      */
     CompletableFuture<Decided> submit(int segment, long commandId, Command command, long deadlineNanos);
+
+    /**
+     * The cluster's {@link FeatureLevel} as this node knows it. {@link #submit} fails with UPGRADE_REQUIRED for a command
+     * that needs a higher one. A router that stands in front of another one must delegate this method.
+     */
+    default int featureLevel() {
+        return FeatureLevel.HIGHEST;
+    }
 }

@@ -203,7 +203,7 @@ public final class Consensus implements AutoCloseable {
     }
 
     public CommandRouter router() {
-        return router;
+        return new FeatureLevelGate(router, planned);
     }
 
     /** To be served on the peer port. */

@@ -101,6 +101,12 @@ public final class StatusTable {
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "do what the message says: a new token, another name, or another node");
+            case UPGRADE_REQUIRED ->
+                rejects(
+                        reason,
+                        Status.Code.FAILED_PRECONDITION,
+                        409,
+                        "upgrade every node, then run `nexus upgrade finalize`");
             case REALM_TAKEN ->
                 rejects(reason, Status.Code.ALREADY_EXISTS, 409, "use another realm, or change the ISP that has it");
             case NO_LEADER ->

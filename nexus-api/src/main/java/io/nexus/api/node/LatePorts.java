@@ -15,6 +15,7 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -162,6 +163,12 @@ final class LatePorts {
                 return running == null
                         ? CompletableFuture.failedFuture(starting())
                         : running.router.submit(segment, commandId, command, deadline);
+            }
+
+            @Override
+            public int featureLevel() {
+                Ports running = ports;
+                return running == null ? FeatureLevel.BASE : running.router.featureLevel();
             }
         };
     }

@@ -10,6 +10,7 @@ import io.nexus.statemachine.command.Command.BeginMove;
 import io.nexus.statemachine.command.Command.IssueToken;
 import io.nexus.statemachine.command.Command.MarkNode;
 import io.nexus.statemachine.command.Command.PreferOwner;
+import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -38,6 +39,9 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
         if (command instanceof MarkNode mark) {
             return mark(mark);
         }
+        if (command instanceof RaiseFeatureLevel raise) {
+            return raise(raise);
+        }
         MoveRules moves = new MoveRules(state, plan, clockMillis);
         if (command instanceof BeginMove begin) {
             return moves.begin(begin);
@@ -46,6 +50,25 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
             return moves.advance(advance);
         }
         return moves.prefer((PreferOwner) command);
+    }
+
+    /** The decision does not depend on the level that this build supports: all replicas must decide alike. */
+    private RosterDecision raise(RaiseFeatureLevel command) {
+        if (command.level() <= plan.featureLevel()) {
+            return unchanged(state);
+        }
+        for (NodeEntry node : plan.nodes()) {
+            boolean removed = changes().standing(node.nodeId()) == NodeStanding.REMOVED;
+            if (!removed && !command.confirmedNodeIds().contains(node.nodeId())) {
+                return refused(
+                        state,
+                        "node",
+                        "node %s has not confirmed that it supports feature level %d; run `nexus upgrade finalize` again",
+                        node.name(),
+                        command.level());
+            }
+        }
+        return changed(state.with(plan.next(plan.nodes(), plan.seats()).withFeatureLevel(command.level())));
     }
 
     /* --------------- coming in --------------- */

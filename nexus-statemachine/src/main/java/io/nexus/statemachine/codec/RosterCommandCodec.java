@@ -7,6 +7,7 @@ import io.nexus.statemachine.command.Command.BeginMove;
 import io.nexus.statemachine.command.Command.IssueToken;
 import io.nexus.statemachine.command.Command.MarkNode;
 import io.nexus.statemachine.command.Command.PreferOwner;
+import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.SeatMove;
@@ -20,6 +21,7 @@ final class RosterCommandCodec {
     private static final int BEGIN_MOVE = 41;
     private static final int ADVANCE_MOVE = 42;
     private static final int PREFER_OWNER = 43;
+    private static final int RAISE_FEATURE_LEVEL = 64;
 
     private RosterCommandCodec() {}
 
@@ -41,6 +43,9 @@ final class RosterCommandCodec {
         } else if (command instanceof PreferOwner prefer) {
             writer.u8(PREFER_OWNER).vint(prefer.planVersion()).vint31(prefer.segment());
             writer.string(prefer.nodeId());
+        } else if (command instanceof RaiseFeatureLevel raise) {
+            writer.u8(RAISE_FEATURE_LEVEL).vint31(raise.level());
+            ListCodec.write(writer, raise.confirmedNodeIds(), ByteWriter::string);
         }
     }
 
@@ -52,6 +57,8 @@ final class RosterCommandCodec {
             case BEGIN_MOVE -> new BeginMove(reader.vint(), reader.vint31(), reader.string(), reader.string());
             case ADVANCE_MOVE -> new AdvanceMove(reader.vint(), SeatMove.Phase.ofCode(reader.u8()), reader.bool());
             case PREFER_OWNER -> new PreferOwner(reader.vint(), reader.vint31(), reader.string());
+            case RAISE_FEATURE_LEVEL ->
+                new RaiseFeatureLevel(reader.vint31(), ListCodec.read(reader, 1, ByteReader::string));
             default -> GroupCommandCodec.read(type, reader);
         };
     }

@@ -4,6 +4,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.NodeEntry;
@@ -18,6 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** An intent that the log orders. Everything that apply needs is in it: no clock, no randomness, no look outside. */
 public sealed interface Command {
+    /**
+     * The lowest {@link FeatureLevel} at which a node may propose this command. A released command keeps its encoding
+     * and its effect for good: new behaviour needs a new command type that overrides this method.
+     */
+    default int requiredFeatureLevel() {
+        return FeatureLevel.BASE;
+    }
 
     /* --------------- segment groups --------------- */
 
@@ -339,6 +347,18 @@ public sealed interface Command {
 
     /** Makes a member the preferred owner of its segment. Accepted again if it is. */
     record PreferOwner(long planVersion, int segment, String nodeId) implements RosterCommand {}
+
+    /**
+     * Raises the cluster's feature level. Accepted without effect if the level is that high already. Nodes of the first
+     * release cannot decode this command, so the proposer first confirms that every node supports the level.
+     *
+     * @param confirmedNodeIds the nodes that confirmed; the command is rejected if the cluster has any other by now
+     */
+    record RaiseFeatureLevel(int level, List<String> confirmedNodeIds) implements RosterCommand {
+        public RaiseFeatureLevel {
+            confirmedNodeIds = List.copyOf(confirmedNodeIds);
+        }
+    }
 
     /** Commands that have a file of their own: {@link CatalogueCommand}, {@link SeatCommand}, {@link ShrinkPool}. */
     non-sealed interface Further extends Command {}

@@ -44,6 +44,17 @@ public record ClusterPlan(
         return segmentCount + 1 + LONE_MAX;
     }
 
+    /** The cluster's {@link FeatureLevel}. */
+    public int featureLevel() {
+        return FeatureLevel.ofFormatVersion(formatVersion);
+    }
+
+    /** The same plan, with the same version, at another feature level. */
+    public ClusterPlan withFeatureLevel(int level) {
+        int format = FeatureLevel.formatVersion(level);
+        return new ClusterPlan(version, clusterId, nodes, segmentCount, hashSeed, format, virtualNodes, seats);
+    }
+
     /* --------------- which segments exist --------------- */
 
     /** The number of groups, the meta group included; their numbers are 0 to one less. */

@@ -49,7 +49,9 @@ public enum Reason {
     REALM_TAKEN(45),
 
     // An invariant does not hold.
-    INVARIANT_BROKEN(50);
+    INVARIANT_BROKEN(50),
+    // The request needs a higher feature level than the cluster has; nothing was changed.
+    UPGRADE_REQUIRED(47);
 
     private final int code;
 

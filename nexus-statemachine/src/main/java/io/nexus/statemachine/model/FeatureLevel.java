@@ -1,0 +1,38 @@
+package io.nexus.statemachine.model;
+
+/**
+ * The feature level of a cluster says which commands, rows and files its nodes may write. A node writes nothing above
+ * the cluster's level, so older nodes can take part until an operator raises it. A node reads every level up to
+ * {@link #HIGHEST}.
+ *
+ * <p>The level is stored as the format version of the {@link ClusterPlan}. The plan is in the meta group's log and in
+ * {@code node.json}, and every release refuses a plan whose format version it does not know.
+ */
+public final class FeatureLevel {
+    /** The level of the first release. */
+    public static final int BASE = 0;
+
+    /** The first level above {@link #BASE}; {@code docs/UPGRADE.md} lists its features. */
+    public static final int LEVEL_1 = 1;
+
+    /** The highest level that this build supports. A new cluster starts at it. */
+    public static final int HIGHEST = LEVEL_1;
+
+    private static final int BASE_FORMAT_VERSION = 2;
+
+    private FeatureLevel() {}
+
+    /** The plan's format version at a feature level. */
+    public static int formatVersion(int level) {
+        return BASE_FORMAT_VERSION + level;
+    }
+
+    /** The feature level of a plan's format version; negative for a format older than the first release. */
+    public static int ofFormatVersion(int formatVersion) {
+        return formatVersion - BASE_FORMAT_VERSION;
+    }
+
+    public static boolean isSupported(int level) {
+        return level >= BASE && level <= HIGHEST;
+    }
+}
