@@ -21,6 +21,10 @@
     <!-- Fixed so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- The release that the compatibility checks compare against, and where scripts/build-release puts its build. -->
+    <release.commit>526263c2</release.commit>
+    <nexus.release>${maven.multiModuleProjectDirectory}/.nexus/release/${release.commit}</nexus.release>
+
     <!-- runtime -->
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
