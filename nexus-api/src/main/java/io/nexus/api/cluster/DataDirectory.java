@@ -1,6 +1,7 @@
 package io.nexus.api.cluster;
 
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -117,6 +118,11 @@ public record DataDirectory(Path root) {
         }
         if (plan == null) {
             return;
+        }
+        if (plan.featureLevel() > FeatureLevel.HIGHEST) {
+            throw IdentityRefused.otherConfiguration(root + " is at feature level " + plan.featureLevel()
+                    + ", but this build supports only level " + FeatureLevel.HIGHEST
+                    + ". A finalized upgrade cannot be rolled back: install the newer version again.");
         }
         for (HardSettings.Difference difference : HardSettings.of(plan).differences(configured)) {
             throw IdentityRefused.otherConfiguration(difference.key() + " is " + difference.mine() + " in " + identity()

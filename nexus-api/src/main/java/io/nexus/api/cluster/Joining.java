@@ -3,6 +3,7 @@ package io.nexus.api.cluster;
 import io.grpc.Status;
 import io.nexus.api.v1.JoinRequest;
 import io.nexus.api.v1.JoinResponse;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +67,7 @@ final class Joining {
                         .setFormatVersion(settings.formatVersion())
                         .setVirtualNodes(settings.virtualNodes())
                         .setReplication(members)
+                        .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                         .build());
     }
 

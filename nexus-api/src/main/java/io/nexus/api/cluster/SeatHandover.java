@@ -57,6 +57,10 @@ final class SeatHandover {
                     .setPlan(PlanWire.toWire(plan))
                     .build());
         }
+        if (request.getSupportedFeatureLevel() < plan.featureLevel()) {
+            return refused("this node supports only feature level " + request.getSupportedFeatureLevel()
+                    + ", but the cluster is at level " + plan.featureLevel() + ": upgrade the node first");
+        }
         Optional<NodeEntry> old = plan.nodes().stream()
                 .filter(entry -> entry.peerAddr().equals(node.peerAddr()))
                 .findFirst();

@@ -39,7 +39,12 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         Calls.answer(
                 observer,
                 () -> membership.join(
-                        entry(request), request.getToken(), settings(request), request.getReplication(), deadline),
+                        entry(request),
+                        request.getToken(),
+                        settings(request),
+                        request.getReplication(),
+                        request.getSupportedFeatureLevel(),
+                        deadline),
                 joined -> JoinResponse.newBuilder()
                         .setClusterId(joined.clusterId())
                         .addAllPeers(joined.peers())

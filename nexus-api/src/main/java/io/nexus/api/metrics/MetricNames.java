@@ -26,6 +26,8 @@ public final class MetricNames {
     public static final String CLSET_CONFLICTS = "nexus_clset_conflicts_total";
     public static final String READY = "nexus_ready";
     public static final String BUILD_INFO = "nexus_build_info";
+    public static final String FEATURE_LEVEL = "nexus_feature_level";
+    public static final String FEATURE_LEVEL_SUPPORTED = "nexus_feature_level_supported";
     public static final String SEGMENTS_LED = "nexus_segments_led";
     public static final String SEGMENT_SEQ = "nexus_segment_seq";
     public static final String SEGMENT_STALENESS = "nexus_segment_staleness_seconds";
@@ -83,6 +85,8 @@ public final class MetricNames {
             counter(CLSET_CONFLICTS, "Records that were written on two nodes at once"),
             gauge(READY, "1 while /ready answers 200"),
             gauge(BUILD_INFO, "Always 1; the label says what runs", "version"),
+            gauge(FEATURE_LEVEL, "The feature level of the cluster"),
+            gauge(FEATURE_LEVEL_SUPPORTED, "The highest feature level that this node supports"),
             gauge(SEGMENTS_LED, "Groups that this node leads, the meta group included"),
             gauge(SEGMENT_SEQ, "Position of this node's copy in the segment's stream", "segment"),
             gauge(SEGMENT_STALENESS, "This node's copy is at most this old; NaN while unknown", "segment"),

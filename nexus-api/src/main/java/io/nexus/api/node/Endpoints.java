@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.nexus.api.audit.Verifications;
 import io.nexus.api.backup.BackupEndpoint;
 import io.nexus.api.backup.RestoreEndpoint;
+import io.nexus.api.cluster.FeatureLevelProbe;
 import io.nexus.api.grpc.AllocationEndpoint;
 import io.nexus.api.grpc.ClusterEndpoint;
 import io.nexus.api.grpc.GatewayEndpoint;
@@ -16,6 +17,7 @@ import io.nexus.api.grpc.PoolEndpoint;
 import io.nexus.api.grpc.QueryEndpoint;
 import io.nexus.api.grpc.RecordEndpoint;
 import io.nexus.api.grpc.StreamEndpoint;
+import io.nexus.api.grpc.UpgradeEndpoint;
 import io.nexus.api.grpc.WatchEndpoint;
 import io.nexus.api.http.HttpServer;
 import io.nexus.api.http.JsonValues;
@@ -53,6 +55,7 @@ import io.nexus.api.service.RestoringCatalogue;
 import io.nexus.api.service.RestoringRecords;
 import io.nexus.api.service.ShrinkWatch;
 import io.nexus.api.service.ThresholdNews;
+import io.nexus.api.service.UpgradeService;
 import io.nexus.api.watch.Watches;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -152,6 +155,11 @@ final class Endpoints implements AutoCloseable {
                 new HistoryEndpoint(lookups, allocations.outlooks()),
                 new PoolEndpoint(pools, lookups),
                 new ClusterEndpoint(cluster, members),
+                new UpgradeEndpoint(new UpgradeService(
+                        ports.cluster(),
+                        new FeatureLevelProbe(base.identity(), ports::peers)::probe,
+                        ports.router(),
+                        ids)),
                 new GroupEndpoint(catalogue.groups(), pools),
                 new IspEndpoint(catalogue.isps()),
                 new RecordEndpoint(records),

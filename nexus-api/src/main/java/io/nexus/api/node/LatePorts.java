@@ -1,6 +1,7 @@
 package io.nexus.api.node;
 
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.Peers;
 import io.nexus.api.consensus.CommandRouter;
 import io.nexus.api.consensus.Decided;
 import io.nexus.api.consensus.GroupView;
@@ -50,7 +51,8 @@ final class LatePorts {
             Lookups lookups,
             Copies copies,
             IntPredicate intact,
-            Stamps stamps) {}
+            Stamps stamps,
+            Peers peers) {}
 
     private final NodeEntry self;
     private final ClusterPlan blank;
@@ -171,6 +173,15 @@ final class LatePorts {
                 return running == null ? FeatureLevel.BASE : running.router.featureLevel();
             }
         };
+    }
+
+    /** Throws NODE_STARTING while this node is in no cluster. */
+    Peers peers() {
+        Ports running = ports;
+        if (running == null) {
+            throw starting();
+        }
+        return running.peers;
     }
 
     Lookups lookups() {

@@ -39,7 +39,9 @@ import io.nexus.api.service.LocalLookups;
 import io.nexus.api.service.LookupThreads;
 import io.nexus.api.service.OwnerReadEndpoint;
 import io.nexus.api.service.StepWaiters;
+import io.nexus.api.service.UpgradeService;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import java.io.IOException;
@@ -203,6 +205,8 @@ final class RunningNode implements AutoCloseable {
     void start(LatePorts ports, PeerServer peerServer) throws IOException {
         base.meters().gauge(MetricNames.CLOCK_OFFSET, () -> clock.offsetMillis() / 1e3);
         base.meters().gauge(MetricNames.CLOCK_CORRECTED, () -> clock.corrected() ? 1 : 0);
+        base.meters().gauge(MetricNames.FEATURE_LEVEL, () -> layout.current().featureLevel());
+        base.meters().gauge(MetricNames.FEATURE_LEVEL_SUPPORTED, () -> FeatureLevel.HIGHEST);
         hub.start();
         feedEndpoint.start();
         recordEndpoint.start();
@@ -230,7 +234,7 @@ final class RunningNode implements AutoCloseable {
         scrubber.start();
         base.watches().start(mending);
         ports.open(new LatePorts.Ports(
-                membership.view(), consensus.groups(), consensus.router(), lookups, feed, mending, clock));
+                membership.view(), consensus.groups(), consensus.router(), lookups, feed, mending, clock, channels));
         membership.start().whenComplete((done, failure) -> {
             if (failure != null) {
                 fatal.fatal("The node could not create its groups.", failure);
@@ -263,6 +267,7 @@ final class RunningNode implements AutoCloseable {
     /** What the operator should know, though this node does its part. */
     List<String> warnings() {
         return Stream.of(
+                        UpgradeService.warning(layout.current()).stream(),
                         clock.warning().stream(),
                         membership.warnings().stream(),
                         rebalancer.warnings().stream(),

@@ -68,10 +68,20 @@ public final class MembershipService {
     /**
      * @param settings of the new node's configuration
      * @param members of a segment by that configuration
+     * @param supportedLevel the highest feature level of the new node's build
      */
     public CompletableFuture<Joined> join(
-            NodeEntry node, String token, HardSettings settings, int members, long deadlineNanos) {
+            NodeEntry node, String token, HardSettings settings, int members, int supportedLevel, long deadlineNanos) {
         ClusterPlan plan = cluster.plan();
+        if (supportedLevel < plan.featureLevel()) {
+            throw Problem.of(
+                            Reason.MEMBERSHIP_REFUSED,
+                            "node %s supports only feature level %d, but the cluster is at level %d: upgrade the node first",
+                            node.name(),
+                            supportedLevel,
+                            plan.featureLevel())
+                    .exception();
+        }
         for (HardSettings.Difference difference : HardSettings.of(plan).differences(settings)) {
             throw Problem.field(
                             "settings",

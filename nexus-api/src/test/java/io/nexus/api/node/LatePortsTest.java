@@ -19,7 +19,7 @@ final class LatePortsTest {
         InstantSource clock = ports.clock();
         assertThatThrownBy(clock::millis).isInstanceOf(ProblemException.class).hasMessageContaining("not in a cluster");
 
-        ports.open(new LatePorts.Ports(null, null, null, null, null, null, () -> stamp));
+        ports.open(new LatePorts.Ports(null, null, null, null, null, null, () -> stamp, null));
         assertThatThrownBy(clock::millis).isInstanceOf(ProblemException.class).hasMessageContaining("clock");
         stamp = OptionalLong.of(5_000);
 
@@ -31,7 +31,7 @@ final class LatePortsTest {
         LatePorts ports = new LatePorts(new NodeEntry("n", "n", "h:1", "h:2", "h:3", "h:4"), 4, 150);
         InstantSource clock = ports.clockAtHand(() -> Instant.ofEpochMilli(9_000));
         assertThat(clock.millis()).isEqualTo(9_000);
-        ports.open(new LatePorts.Ports(null, null, null, null, null, null, () -> stamp));
+        ports.open(new LatePorts.Ports(null, null, null, null, null, null, () -> stamp, null));
         assertThat(clock.millis()).isEqualTo(9_000);
         stamp = OptionalLong.of(5_000);
         assertThat(clock.millis()).isEqualTo(5_000);

@@ -55,7 +55,12 @@ final class ServerOptions {
 
     /** Makes one call and waits for its answer; a failure is the client's exception. */
     <R> R call(Function<NexusClient, CompletableFuture<R>> request) {
-        try (NexusClient client = client()) {
+        return call(servers, request);
+    }
+
+    /** Makes the call to the given nodes instead of those of {@code --server}. */
+    <R> R call(List<String> nodes, Function<NexusClient, CompletableFuture<R>> request) {
+        try (NexusClient client = client(nodes)) {
             return request.apply(client).join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
@@ -64,13 +69,13 @@ final class ServerOptions {
 
     /** Asks once more: for what people read, not for scripts. */
     NodeNames names() {
-        try (NexusClient client = client()) {
+        try (NexusClient client = client(servers)) {
             return NodeNames.ask(client);
         }
     }
 
-    private NexusClient client() {
-        return new NexusClient(servers, Duration.ofMillis(timeoutMillis()));
+    private NexusClient client(List<String> nodes) {
+        return new NexusClient(nodes, Duration.ofMillis(timeoutMillis()));
     }
 
     long timeoutMillis() {

@@ -14,6 +14,7 @@ public final class Subcommands {
                 .addSubcommand(new DrainCommand())
                 .addSubcommand(new LeaveCommand())
                 .addSubcommand(new RemoveCommand())
+                .addSubcommand(new UpgradeCommand())
                 .addSubcommand(new StatusCommand())
                 .addSubcommand(new RingCommand())
                 .addSubcommand(new PoolCommand())
