@@ -93,7 +93,7 @@ public final class MetricNames {
             gauge(CLOCK_OFFSET, "This node's wall clock minus the median of the cluster's clocks"),
             gauge(CLOCK_CORRECTED, "1 while leases are stamped by the median because this node's clock is off too far"),
             gauge(STORE_SIZE, "Bytes of the node's store on disk"),
-            gauge(STORE_UNFLUSHED, "Bytes of the node's store that are in memory only; the logs have them"),
+            gauge(STORE_UNFLUSHED, "Bytes of the node's store in memtables, not yet flushed to table files"),
             gauge(STORE_MERGES, "Merges of the store's files that run now: they take what the cores have left"),
             gauge(STORE_SLOWED, "1 while writes wait because the store's merges do not keep up"),
             gauge(

@@ -114,7 +114,11 @@ public final class NexusNode implements AutoCloseable {
         NodeIdentity identity = keep(directory.open(setup.hardSettings(), setup.addresses()));
         HostPort raft = setup.raftListen();
         RaftPort.requireFree(raft.isWildcard() ? "0.0.0.0" : raft.host(), raft.port());
-        NodeStore store = keep(RocksNodeStore.open(directory.store(), new NexusIndexRule(), setup.storeOptions()));
+        NodeStore store = keep(RocksNodeStore.open(
+                directory.store(),
+                new NexusIndexRule(),
+                setup.storeOptions(),
+                failure -> fatal.fatal("The store could not be synced to disk.", failure)));
         StorePoolDirectory pools = new StorePoolDirectory(store, setup.segmentsMax());
         pools.start();
         LatePorts ports = new LatePorts(
@@ -176,7 +180,10 @@ public final class NexusNode implements AutoCloseable {
 
     private Records openRecords(DataDirectory directory, NodeIdentity identity, InstantSource time) {
         return new Records(new Records.Setup(
-                RocksRecordStore.open(directory.records(), setup.recordStoreOptions()),
+                RocksRecordStore.open(
+                        directory.records(),
+                        setup.recordStoreOptions(),
+                        failure -> fatal.fatal("The records' store could not be synced to disk.", failure)),
                 identity.nodeId(),
                 setup.records(),
                 new RecordMetrics(meters),

@@ -40,7 +40,7 @@ public interface NodeStore extends NodeRows, AutoCloseable {
         return 1;
     }
 
-    /** Waits for readers, then closes. What was not flushed may be lost. Idempotent. */
+    /** Waits for readers, then closes. Idempotent. */
     @Override
     void close();
 }

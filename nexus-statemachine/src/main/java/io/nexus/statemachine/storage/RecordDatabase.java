@@ -3,10 +3,8 @@ package io.nexus.statemachine.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -24,14 +22,14 @@ import org.rocksdb.WriteOptions;
 final class RecordDatabase implements AutoCloseable {
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Freed last to first. */
-    private final List<AutoCloseable> natives = new ArrayList<>();
+    private final NativeResources natives = new NativeResources("the records");
 
-    private final Gate gate = new Gate("the records' store", this::free);
+    private final Gate gate = new Gate("the records' store", natives::close);
     private final RocksDB db;
     private final WriteOptions synced;
     private final WriteOptions unsynced;
     private final ReadOptions now;
+    private final WalSyncer walSyncer;
 
     /** Visits rows until it says false. */
     @FunctionalInterface
@@ -44,7 +42,8 @@ final class RecordDatabase implements AutoCloseable {
         void fill(WriteBatch batch) throws RocksDBException;
     }
 
-    private RecordDatabase(Path directory, StoreOptions options) throws RocksDBException {
+    private RecordDatabase(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure)
+            throws RocksDBException {
         boolean opened = false;
         try {
             synced = keep(new WriteOptions().setSync(true));
@@ -66,19 +65,20 @@ final class RecordDatabase implements AutoCloseable {
                     .setStatsDumpPeriodSec(0)
                     .setStatsPersistPeriodSec(0);
             db = keep(RocksDB.open(settings, directory.toString()));
+            walSyncer = keep(WalSyncer.start("records-wal-sync", WalSyncer.INTERVAL, db::syncWal, onSyncFailure));
             opened = true;
         } finally {
             if (!opened) {
-                free();
+                natives.close();
             }
         }
     }
 
-    static RecordDatabase open(Path directory, StoreOptions options) {
+    static RecordDatabase open(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
         try {
             Files.createDirectories(directory);
             RocksColumns.loadLibrary(options.libraryDirectory());
-            return new RecordDatabase(directory, options);
+            return new RecordDatabase(directory, options, onSyncFailure);
         } catch (RocksDBException | IOException e) {
             throw new StorageFailure("cannot open the records in " + directory, e);
         }
@@ -98,8 +98,12 @@ final class RecordDatabase implements AutoCloseable {
     void write(Change change, boolean sync) {
         gate.enter();
         try (WriteBatch batch = new WriteBatch()) {
+            walSyncer.checkHealthy();
             change.fill(batch);
             db.write(sync ? synced : unsynced, batch);
+            if (!sync) {
+                walSyncer.markDirty();
+            }
         } catch (RocksDBException e) {
             throw new StorageFailure("cannot write", e);
         } finally {
@@ -154,18 +158,6 @@ final class RecordDatabase implements AutoCloseable {
     }
 
     private <T extends AutoCloseable> T keep(T resource) {
-        natives.add(resource);
-        return resource;
-    }
-
-    private void free() {
-        Collections.reverse(natives);
-        for (AutoCloseable resource : natives) {
-            try {
-                resource.close();
-            } catch (Exception e) {
-                throw new StorageFailure("cannot close the records", e);
-            }
-        }
+        return natives.add(resource);
     }
 }

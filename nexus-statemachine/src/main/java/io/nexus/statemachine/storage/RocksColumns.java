@@ -8,8 +8,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -31,6 +34,7 @@ import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
+import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -52,13 +56,13 @@ final class RocksColumns {
     /** The subscriber index takes one in so many bytes of the heap at most: four million entries of 512 MiB. */
     private static final int HEAP_FOR_INDEX = 8;
 
-    /** Freed last to first. */
-    private final List<AutoCloseable> natives = new ArrayList<>();
+    private final NativeResources natives = new NativeResources("the store");
 
-    private final Gate gate = new Gate("the store", this::free);
+    private final Gate gate = new Gate("the store", natives::close);
     private final RocksDB db;
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
-    private final WriteOptions noWal;
+    private final WriteOptions writeOptions;
+    private final WalSyncer walSyncer;
     private final FlushOptions flushOptions;
     private final HeapIndex heapIndex;
     private final RareRows rareRows = new RareRows();
@@ -71,11 +75,12 @@ final class RocksColumns {
 
     final ReadOptions cachedBySubscriber;
 
-    private RocksColumns(Path directory, StoreOptions options) throws RocksDBException {
+    private RocksColumns(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure)
+            throws RocksDBException {
         boolean opened = false;
         heapIndex = new HeapIndex(Runtime.getRuntime().maxMemory() / HEAP_FOR_INDEX);
         try {
-            noWal = keep(new WriteOptions().setDisableWAL(true));
+            writeOptions = keep(new WriteOptions().setDisableWAL(!options.flushOnClose()));
             flushOptions = keep(new FlushOptions().setWaitForFlush(true));
             now = keep(new ReadOptions());
             nowBySubscriber = keep(new ReadOptions().setPrefixSameAsStart(true));
@@ -86,20 +91,21 @@ final class RocksColumns {
             checkColumns(directory, columns);
             db = RocksDB.open(keep(database(options)), directory.toString(), columns, handles);
             natives.add(db);
-            natives.addAll(handles);
+            handles.forEach(natives::add);
+            walSyncer = keep(WalSyncer.start("store-wal-sync", WalSyncer.INTERVAL, db::syncWal, onSyncFailure));
             opened = true;
         } finally {
             if (!opened) {
-                free();
+                natives.close();
             }
         }
     }
 
-    static RocksColumns open(Path directory, StoreOptions options) {
+    static RocksColumns open(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
         try {
             Files.createDirectories(directory);
             loadLibrary(options.libraryDirectory());
-            RocksColumns columns = new RocksColumns(directory, options);
+            RocksColumns columns = new RocksColumns(directory, options, onSyncFailure);
             try {
                 columns.checkFormat();
                 return columns;
@@ -182,8 +188,10 @@ final class RocksColumns {
     }
 
     void write(WriteBatch batch) {
+        walSyncer.checkHealthy();
         try {
-            db.write(noWal, batch);
+            db.write(writeOptions, batch);
+            walSyncer.markDirty();
         } catch (RocksDBException e) {
             throw new StorageFailure("cannot write", e);
         }
@@ -224,12 +232,20 @@ final class RocksColumns {
     private DBOptions database(StoreOptions options) {
         // Merging files takes seconds of a core, and nobody waits for it: it gets what the others leave.
         Env env = Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
-        return new DBOptions()
+        // Recovery must stop at the end of a WAL file that lost its tail, though the next file reached the disk: it
+        // would otherwise leave a position without its rows. The Java API has no setter for this option.
+        Properties verifiedWals = new Properties();
+        verifiedWals.setProperty("track_and_verify_wals", "true");
+        return Objects.requireNonNull(DBOptions.getDBOptionsFromProps(verifiedWals), "RocksDB refuses its options")
                 .setEnv(env)
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
-                // Without a log of its own, only this keeps rows, index and positions of one moment together.
+                // The files then hold rows, index and positions of one moment, and every flush frees the whole WAL.
                 .setAtomicFlush(true)
+                // A power cut may tear the WAL. Its intact prefix is a past state, which Raft or the feed brings
+                // forward.
+                .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
+                .setMaxTotalWalSize(2 * options.memtableBytes())
                 .setAvoidFlushDuringShutdown(!options.flushOnClose())
                 .setDbWriteBufferSize(options.memtableBytes())
                 .setMaxBackgroundJobs(options.backgroundJobs())
@@ -326,18 +342,6 @@ final class RocksColumns {
     }
 
     private <T extends AutoCloseable> T keep(T resource) {
-        natives.add(resource);
-        return resource;
-    }
-
-    private void free() {
-        Collections.reverse(natives);
-        for (AutoCloseable resource : natives) {
-            try {
-                resource.close();
-            } catch (Exception e) {
-                throw new StorageFailure("cannot close the store", e);
-            }
-        }
+        return natives.add(resource);
     }
 }

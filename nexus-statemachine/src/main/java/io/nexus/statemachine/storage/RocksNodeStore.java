@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's store in one RocksDB without a write-ahead log: the Raft log and the feed are the log. Everything that one
- * call writes is written at once, and what a crash leaves is everything up to some call.
+ * A node's store in one RocksDB. Each call writes atomically, through a write-ahead log that {@link WalSyncer} syncs in
+ * the background. The death of the process loses no write. A power cut leaves everything up to some call, and loses at
+ * most the writes since the last sync.
  */
 public final class RocksNodeStore implements NodeStore {
     private static final Logger LOG = LoggerFactory.getLogger(RocksNodeStore.class);
@@ -57,7 +58,22 @@ public final class RocksNodeStore implements NodeStore {
      * @throws StorageFailure if another process has it, if it is damaged, or if its format is not known
      */
     public static RocksNodeStore open(Path directory, IndexRule rule, StoreOptions options) {
-        RocksNodeStore store = new RocksNodeStore(RocksColumns.open(directory, options), rule);
+        return open(
+                directory,
+                rule,
+                options,
+                failure -> LOG.atError().setCause(failure).log("the store failed"));
+    }
+
+    /**
+     * Opens the store as {@link #open(Path, IndexRule, StoreOptions)} does.
+     *
+     * @param onSyncFailure called once, on a background thread, if the write-ahead log cannot be synced; all later
+     *     writes fail
+     */
+    public static RocksNodeStore open(
+            Path directory, IndexRule rule, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
+        RocksNodeStore store = new RocksNodeStore(RocksColumns.open(directory, options, onSyncFailure), rule);
         try {
             store.load();
         } catch (RuntimeException e) {

@@ -13,20 +13,24 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The records of a node in a RocksDB of their own, because it is kept otherwise than the segments' store: with a
- * write-ahead log that is synced, since no other log has a node's own writes. What a crash leaves is everything up to
- * some commit, all durable ones included. Keys: {@link RecordKeys}.
+ * The records of a node, in a RocksDB of their own. A durable commit syncs the write-ahead log before it returns, since
+ * no other log has a node's own writes; {@link WalSyncer} syncs the other commits in the background. A power cut leaves
+ * everything up to some commit, all durable ones included. Keys: {@link RecordKeys}.
  */
 public final class RocksRecordStore implements RecordDisk {
     /** Conflicts that are kept; the oldest go first. */
     public static final int CONFLICTS_MAX = 10_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(RocksRecordStore.class);
     private static final byte[] FORMAT = "nexus-records 1".getBytes(StandardCharsets.UTF_8);
     private static final int CLEAN = 1;
     private static final int WHOLE = 2;
@@ -47,7 +51,18 @@ public final class RocksRecordStore implements RecordDisk {
      * @throws StorageFailure if another process has it, if it is damaged, or if its format is not known
      */
     public static RocksRecordStore open(Path directory, StoreOptions options) {
-        RocksRecordStore store = new RocksRecordStore(RecordDatabase.open(directory, options));
+        return open(
+                directory, options, failure -> LOG.atError().setCause(failure).log("the record store failed"));
+    }
+
+    /**
+     * Opens the store as {@link #open(Path, StoreOptions)} does.
+     *
+     * @param onSyncFailure called once, on a background thread, if the write-ahead log cannot be synced; all later
+     *     writes fail
+     */
+    public static RocksRecordStore open(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure) {
+        RocksRecordStore store = new RocksRecordStore(RecordDatabase.open(directory, options, onSyncFailure));
         try {
             store.load();
             return store;

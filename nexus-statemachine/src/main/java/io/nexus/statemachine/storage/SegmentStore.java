@@ -22,12 +22,12 @@ public interface SegmentStore extends Rows {
     @Nullable
     Position position();
 
-    /** Up to where the rows are complete after a crash; null before the first flush. Never beyond position(). */
+    /** The least position that any crash leaves: that of the last flush, null before it. Never beyond position(). */
     @Nullable
     Position flushedPosition();
 
     /**
-     * Writes the rows and the position in one atomic batch, without a write-ahead log. {@code after} must be on the
+     * Writes the rows and the position in one atomic batch, without waiting for a sync. {@code after} must be on the
      * branch of position() with seq larger by one and a larger log index, or be the first step of a newer incarnation.
      * The first write of a stream has seq 1, or seq 0 and no rows. Digest and live count of {@code after} are computed by the store: those given are ignored.
      *

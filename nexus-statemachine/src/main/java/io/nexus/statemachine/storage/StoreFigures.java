@@ -4,7 +4,7 @@ package io.nexus.statemachine.storage;
  * What a store is busy with.
  *
  * @param diskBytes of its files
- * @param unflushedBytes in memory only
+ * @param unflushedBytes in memtables and the write-ahead log, not yet in table files
  * @param merges of files that run now
  * @param slowed writes wait because merging or flushing does not keep up
  */

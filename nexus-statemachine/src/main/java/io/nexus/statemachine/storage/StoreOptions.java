@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param backgroundJobs threads that flush and compact
  * @param libraryDirectory where RocksDB's native library is unpacked to, made if missing; null: the JVM's directory for
  *     temporary files. The first store of a JVM decides.
- * @param flushOnClose false makes closing lose what was not flushed, as a crash does: for tests
+ * @param flushOnClose false turns the segment store's write-ahead log off, so that closing loses every write since the
+ *     last flush, as the worst power cut does: for tests
  */
 public record StoreOptions(
         long cacheBytes,

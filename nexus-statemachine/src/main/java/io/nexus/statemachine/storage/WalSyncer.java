@@ -1,0 +1,101 @@
+package io.nexus.statemachine.storage;
+
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Syncs the write-ahead log (WAL) of one RocksDB in the background, so that no writer waits for the disk. A write is in
+ * the operating system's page cache when it returns, and so survives the death of the process. It survives a power cut
+ * once the next sync has ended. An idle database causes no I/O.
+ *
+ * <p>A failed sync is final, because the kernel may have dropped the pages and a later sync would not report that. The
+ * failure handler is called once, and every later write is refused. Thread-safe.
+ */
+final class WalSyncer implements AutoCloseable {
+    /** Leaves a sync 800 ms to finish within the one second that a power cut may cost. */
+    static final Duration INTERVAL = Duration.ofMillis(200);
+
+    /** Forces the WAL to disk. */
+    @FunctionalInterface
+    interface Sync {
+        void run() throws RocksDBException;
+    }
+
+    private final Sync sync;
+    private final Consumer<StorageFailure> onFailure;
+    private final ScheduledExecutorService timer;
+    private final AtomicBoolean dirty = new AtomicBoolean();
+    private volatile @Nullable StorageFailure failure;
+    /** Guarded by this, which is also held during a sync: the database is not freed under one. */
+    private boolean closed;
+
+    private WalSyncer(String threadName, Sync sync, Consumer<StorageFailure> onFailure) {
+        this.sync = sync;
+        this.onFailure = onFailure;
+        this.timer = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, threadName);
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    /** @param onFailure called on the background thread */
+    @SuppressWarnings("FutureReturnValueIgnored") // the task reports its own failure and ends with the timer
+    static WalSyncer start(String threadName, Duration interval, Sync sync, Consumer<StorageFailure> onFailure) {
+        WalSyncer syncer = new WalSyncer(threadName, sync, onFailure);
+        long nanos = interval.toNanos();
+        syncer.timer.scheduleAtFixedRate(syncer::syncInBackground, nanos, nanos, TimeUnit.NANOSECONDS);
+        return syncer;
+    }
+
+    /** Call before a write. Throws {@link StorageFailure} if a sync has failed. */
+    void checkHealthy() {
+        StorageFailure failed = failure;
+        if (failed != null) {
+            throw new StorageFailure("cannot write after a failed sync", failed);
+        }
+    }
+
+    /** Call after a write: the next sync covers it. */
+    void markDirty() {
+        dirty.set(true);
+    }
+
+    private void syncInBackground() {
+        try {
+            syncIfDirty();
+        } catch (StorageFailure e) {
+            onFailure.accept(e);
+        }
+    }
+
+    private synchronized void syncIfDirty() {
+        if (closed || failure != null || !dirty.getAndSet(false)) {
+            return;
+        }
+        try {
+            sync.run();
+        } catch (RocksDBException | RuntimeException e) {
+            StorageFailure failed = new StorageFailure("cannot sync the write-ahead log", e);
+            failure = failed;
+            throw failed;
+        }
+    }
+
+    /** Syncs the remaining writes and stops. Call after the last write and before the database is closed. */
+    @Override
+    public synchronized void close() {
+        timer.shutdown();
+        try {
+            syncIfDirty();
+        } finally {
+            closed = true;
+        }
+    }
+}
