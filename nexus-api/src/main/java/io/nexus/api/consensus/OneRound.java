@@ -14,11 +14,14 @@ import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.Context.CancellableContext;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +75,7 @@ final class OneRound implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         if (arguments != null && arguments[0] instanceof RequestVoteRequestProto request) {
-            return vote(request);
+            return voteOrReconnect(request);
         }
         if (method.getName().equals("close")) {
             clock.shutdownNow();
@@ -83,6 +86,18 @@ final class OneRound implements InvocationHandler {
             return method.invoke(wire, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
+        }
+    }
+
+    private RequestVoteReplyProto voteOrReconnect(RequestVoteRequestProto request) throws Exception {
+        try {
+            return vote(request);
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+                RaftPeerId peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+                ConnectBackoff.reset((GrpcServicesImpl) wire, peer);
+            }
+            throw e;
         }
     }
 

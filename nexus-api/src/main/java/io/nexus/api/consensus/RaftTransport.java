@@ -49,6 +49,7 @@ final class RaftTransport implements GrpcServices.Customizer, AutoCloseable {
     }
 
     void customize(Parameters parameters) {
+        RaftSocketOptions.enable();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, this);
         news.putInto(parameters);
     }

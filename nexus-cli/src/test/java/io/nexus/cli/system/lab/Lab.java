@@ -41,14 +41,26 @@ public final class Lab implements AutoCloseable {
 
     /** @param dir for logs, and data where there are no disks */
     public Lab(Path dir, Setup setup) throws IOException {
+        this(dir, setup, false);
+    }
+
+    /** Creates a lab whose nodes reach each other by host name, provided that it has {@link Ability#NAMESPACES}. */
+    static Lab withHostNames(Path dir, Setup setup) throws IOException {
+        return new Lab(dir, setup, true);
+    }
+
+    private Lab(Path dir, Setup setup, boolean hostNames) throws IOException {
         this.dir = dir;
         this.machine = new Machine(dir.resolve("tools"));
         if (machine.can(Ability.DISKS)) {
             LoopDisk.removeLeftovers();
         }
-        this.network = machine.can(Ability.NAMESPACES)
-                ? new SwitchedNetwork(setup.hosts(), machine, setup.seed)
-                : new ProxiedNetwork(setup.hosts(), FreePorts.base(), this::pid);
+        if (machine.can(Ability.NAMESPACES)) {
+            SwitchedNetwork switched = new SwitchedNetwork(setup.hosts(), machine, setup.seed);
+            this.network = hostNames ? new NamedNetwork(switched, setup.hosts(), dir.resolve("hosts")) : switched;
+        } else {
+            this.network = new ProxiedNetwork(setup.hosts(), FreePorts.base(), this::pid);
+        }
         for (int i = 0; i < setup.hosts(); i++) {
             hosts.add(node(i, setup));
         }
@@ -152,6 +164,11 @@ public final class Lab implements AutoCloseable {
     public void shape(Shape shape) {
         network.shape(
                 shape.among(hosts.size(), nodes.stream().map(LabNode::number).toList()));
+    }
+
+    /** The network of a lab that was created {@link #withHostNames}. */
+    NamedNetwork namedNetwork() {
+        return (NamedNetwork) network;
     }
 
     public void healNetwork() {

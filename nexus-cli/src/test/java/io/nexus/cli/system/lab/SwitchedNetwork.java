@@ -78,6 +78,11 @@ final class SwitchedNetwork implements Network {
         return "nx" + id % 10_000_000 + "t" + host;
     }
 
+    /** The network device in the node's namespace. */
+    String deviceOf(int node) {
+        return device(node + 1);
+    }
+
     private String namespace(int node) {
         return "nexuslab" + id + "-" + node;
     }
