@@ -32,7 +32,18 @@ final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPeerServic
     }
 
     /** What can be answered once this node runs in a cluster. */
-    record Running(HeartbeatAnswers heartbeats, SeatHandover handover, PeerWatch watch) {
+    record Running(HeartbeatAnswers heartbeats, SeatHandover handover, PeerWatch watch, Peers peers) {
+        /** Adds the addresses at which this node dials the sender, for the sender's {@link AddressAnnouncer}. */
+        HeartbeatReply.Builder answer(HeartbeatRequest request) {
+            HeartbeatReply.Builder reply = heartbeats.answer(request).toBuilder();
+            if (!request.getProofOnly()) {
+                peers.others().stream()
+                        .filter(peer -> peer.nodeId().equals(request.getFrom()))
+                        .forEach(peer -> reply.setSender(PlanWire.toWire(peer)));
+            }
+            return reply;
+        }
+
         HelloReply remember(String asker, HelloReply reply) {
             HelloReply.Builder more = reply.toBuilder();
             watch.termsTold(asker)
@@ -115,9 +126,7 @@ final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPeerServic
         observer.onNext(
                 lost.isPresent()
                         ? HeartbeatReply.newBuilder().setForgot(true).build()
-                        : parts.heartbeats.answer(request).toBuilder()
-                                .setMark(marks.last())
-                                .build());
+                        : parts.answer(request).setMark(marks.last()).build());
         observer.onCompleted();
     }
 

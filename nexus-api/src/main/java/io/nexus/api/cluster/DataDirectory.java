@@ -1,5 +1,6 @@
 package io.nexus.api.cluster;
 
+import io.nexus.statemachine.model.AddressChangeValidator;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
@@ -44,6 +45,11 @@ public record DataDirectory(Path root) {
     /** What the node remembers of rebuilt segments, and reports of it. */
     public Path recovery() {
         return root.resolve("recovery");
+    }
+
+    /** The operator creates this file to let the node start at a new address without its peers: {@link AddressChangeGate}. */
+    Path addressConfirmation() {
+        return root.resolve("confirm-address-change");
     }
 
     private Path identity() {
@@ -133,7 +139,7 @@ public record DataDirectory(Path root) {
         if (stored.stage() == Stage.FOUNDED) {
             refuseLoss(stored);
         }
-        refuseMove(stored.nodeId(), plan, addresses);
+        checkAddresses(stored, plan, addresses.entry(stored.nodeId()));
     }
 
     private void refuseLoss(StoredIdentity stored) {
@@ -145,26 +151,37 @@ public record DataDirectory(Path root) {
         }
     }
 
-    /** The roster and the groups' configurations say where the others look for this node. */
-    private void refuseMove(String nodeId, ClusterPlan plan, NodeAddresses addresses) {
-        if (plan.nodes().size() == 1) {
+    /** Refuses the address changes that cannot succeed; {@link AddressChangeGate} decides on the others. */
+    private void checkAddresses(StoredIdentity stored, ClusterPlan plan, NodeEntry configured) {
+        NodeEntry recorded = plan.node(stored.nodeId()).orElse(configured);
+        if (plan.nodes().size() == 1 || recorded.equals(configured)) {
             return;
         }
-        for (NodeEntry entry : plan.nodes()) {
-            if (entry.nodeId().equals(nodeId)) {
-                refuseOther("peer address", entry.peerAddr(), addresses.peerAddr());
-                refuseOther("raft address", entry.raftAddr(), addresses.raftAddr());
-            }
+        boolean canRecord = plan.featureLevel() >= FeatureLevel.LEVEL_1;
+        if (!recorded.hasSameInternalAddresses(configured) && (!canRecord || stored.stage() != Stage.FOUNDED)) {
+            String change = recorded.peerAddr().equals(configured.peerAddr())
+                    ? describe("Raft address", recorded.raftAddr(), configured.raftAddr())
+                    : describe("peer address", recorded.peerAddr(), configured.peerAddr());
+            String remedy = stored.stage() == Stage.FOUNDED
+                    ? " An address change needs feature level 1. Start the node at its old address, upgrade every node,"
+                            + " run `nexus upgrade finalize`, then change the address."
+                    : " The node has not finished joining its cluster. Start it at its old address until it is ready,"
+                            + " then change the address.";
+            throw IdentityRefused.otherConfiguration(change + remedy + " If the old address is gone, run `nexus remove"
+                    + " --dead " + recorded.name() + "` on another node and `nexus join` here with an empty data"
+                    + " directory; first read \"Changing a node's address\" in docs/OPERATIONS.md.");
+        }
+        if (canRecord) {
+            AddressChangeValidator.conflict(plan, configured).ifPresent(conflict -> {
+                throw IdentityRefused.otherConfiguration(
+                        "This node cannot take its configured name and addresses: " + conflict + ".");
+            });
         }
     }
 
-    private void refuseOther(String what, String stored, String configured) {
-        if (!stored.equals(configured)) {
-            throw IdentityRefused.otherConfiguration("The " + what + " of this node is " + stored + " in " + identity()
-                    + " but "
-                    + configured + " in the configuration: the other nodes look for it at the old one. Put the old"
-                    + " value back.");
-        }
+    private String describe(String what, String recorded, String configured) {
+        return "The " + what + " of this node is " + recorded + " in " + identity() + " but " + configured
+                + " in the configuration.";
     }
 
     private static boolean hasContent(Path directory) {

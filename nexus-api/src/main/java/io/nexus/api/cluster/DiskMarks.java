@@ -118,9 +118,23 @@ public final class DiskMarks {
         return all.isEmpty() ? DiskMark.getDefaultInstance() : all.get(all.size() - 1);
     }
 
+    /** The data directory that the marks belong to. */
+    Path directory() {
+        return file.toAbsolutePath().resolveSibling("");
+    }
+
+    /** The last mark of each run on this disk, oldest first. */
+    List<DiskMark> runs() {
+        return runs;
+    }
+
     /** True if this node told that mark and its disk does not know it. */
     boolean forgot(DiskMark mark) {
-        List<DiskMark> known = runs;
+        return forgot(nodeId, runs, mark);
+    }
+
+    /** The same check for any node, given the runs on its disk. */
+    static boolean forgot(String nodeId, List<DiskMark> known, DiskMark mark) {
         if (!mark.getNodeId().equals(nodeId) || mark.getRun() == 0) {
             return false; // another node was at this address, or nothing was told
         }

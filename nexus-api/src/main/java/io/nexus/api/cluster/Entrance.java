@@ -20,6 +20,10 @@ public final class Entrance implements AutoCloseable {
     private final ClusterPeerEndpoint endpoint;
     private final DiskMarks marks;
     private final OldDisks oldDisks;
+    private final AnnouncedAddresses announced = new AnnouncedAddresses();
+    private final AddressClient addressClient;
+    private final AddressEndpoint addressEndpoint;
+    private final AddressChangeGate addressGate;
 
     /** @param marks of this node's disk */
     public Entrance(NodeIdentity identity, FoundingTerms terms, ClusterThreads threads, DiskMarks marks) {
@@ -42,6 +46,15 @@ public final class Entrance implements AutoCloseable {
         this.wire = new GrpcFoundingWire(new PeerDialer("", identity.nodeId()));
         this.founding = new Founding(identity, terms, wire, threads.disk(), interval);
         this.endpoint = new ClusterPeerEndpoint(founding.answers(), marks);
+        this.addressClient = new AddressClient(identity, terms.self().entry(identity.nodeId()), marks);
+        this.addressEndpoint = new AddressEndpoint(identity, marks, announced, addressClient);
+        this.addressGate = new AddressChangeGate(
+                addressClient,
+                announced,
+                terms.peers(),
+                new DataDirectory(marks.directory()).addressConfirmation(),
+                threads.disk(),
+                interval);
     }
 
     /**
@@ -65,9 +78,20 @@ public final class Entrance implements AutoCloseable {
         return endpoint;
     }
 
-    /** Founds a cluster, takes lost seats, or remembers the plan of the last run. */
+    /** Receives the address changes of other nodes; the peer port serves it from the start, like {@link #service}. */
+    public BindableService addressService() {
+        return addressEndpoint;
+    }
+
+    /** Founds a cluster, takes lost seats, or remembers the plan of the last run, after any address change is accepted. */
     public void start() {
-        founding.start();
+        var unused = addressGate.start().whenComplete((passed, failure) -> {
+            if (failure == null) {
+                founding.start();
+            } else {
+                founding.inForce().completeExceptionally(failure);
+            }
+        });
     }
 
     /**
@@ -80,7 +104,16 @@ public final class Entrance implements AutoCloseable {
 
     /** Why this node is in no cluster yet, in sentences for the operator; empty when it is. */
     public List<String> reasons() {
-        return founding.reasons();
+        List<String> waiting = addressGate.reasons();
+        return waiting.isEmpty() ? founding.reasons() : waiting;
+    }
+
+    AnnouncedAddresses announced() {
+        return announced;
+    }
+
+    AddressClient addressClient() {
+        return addressClient;
     }
 
     DiskMarks marks() {
@@ -106,6 +139,7 @@ public final class Entrance implements AutoCloseable {
 
     @Override
     public void close() {
+        addressGate.close();
         founding.close();
         wire.close();
     }

@@ -24,6 +24,14 @@ public final class IdentityRefused extends RuntimeException {
         return new IdentityRefused(message, true);
     }
 
+    /** Another process has run with this node's id on another copy of the data directory, as a peer reports. */
+    static IdentityRefused supersededCopy(String peerName) {
+        return new IdentityRefused(
+                "This data directory is an outdated copy: node " + peerName + " has seen this node run"
+                        + " on a newer one. Run the node on the newest copy only. If that copy is lost, see \"Changing a node's"
+                        + " address\" in docs/OPERATIONS.md.");
+    }
+
     /** True if another configuration mends it; false if something is wrong with the directory. */
     public boolean byConfiguration() {
         return configured;

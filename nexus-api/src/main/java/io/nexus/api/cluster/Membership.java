@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,7 @@ public final class Membership implements AutoCloseable {
     private final Heartbeats heartbeats;
     private final PlanInquiry inquiry;
     private final SeatKeeper keeper;
+    private final AddressRecorder addresses;
     private final ObservedCluster view;
     private volatile boolean closed;
     /** On the disk thread. */
@@ -72,7 +74,12 @@ public final class Membership implements AutoCloseable {
                 base.layout::current,
                 CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS),
                 base.entrance::refuse);
-        NamedWire named = new NamedWire(wire, base.layout.current().clusterId(), self.selfId());
+        base.channels.prefer(base.entrance.announced());
+        AddressClient addressClient = base.entrance.addressClient();
+        AddressAnnouncer announcer = new AddressAnnouncer(wire, addressClient, base.channels, base.entrance::refuse);
+        this.addresses = new AddressRecorder(
+                addressClient.self(), base.layout, ports.router, announcer::isAccepted, self.nanos());
+        NamedWire named = new NamedWire(announcer, base.layout.current().clusterId(), self.selfId());
         this.proofs = new MajorityProof(
                 self,
                 named,
@@ -86,7 +93,7 @@ public final class Membership implements AutoCloseable {
                 settings,
                 threads.cluster(),
                 new Heartbeats.Sinks(proofs, watch, freshness, ports.owners, ports.clock));
-        this.inquiry = new PlanInquiry(self, base.layout, watch, base.entrance.wire());
+        this.inquiry = new PlanInquiry(self, base.layout, watch, base.entrance.wire(), base.entrance.announced());
         this.keeper = new SeatKeeper(
                 self,
                 base.identity,
@@ -98,7 +105,8 @@ public final class Membership implements AutoCloseable {
         base.entrance.serve(new ClusterPeerEndpoint.Running(
                 new HeartbeatAnswers(self, base.layout, proofs, ports.owners, ports.clock),
                 new SeatHandover(self, base.layout, watch, base.entrance.wire(), ports.router),
-                watch));
+                watch,
+                base.channels));
     }
 
     /**
@@ -133,6 +141,7 @@ public final class Membership implements AutoCloseable {
         if (!closed) {
             inquiry.look();
             keeper.look();
+            addresses.poll();
         }
     }
 
@@ -151,6 +160,7 @@ public final class Membership implements AutoCloseable {
     /** What keeps this node from doing its part, in sentences for the operator; empty if nothing does. */
     public List<String> problems() {
         List<String> all = new ArrayList<>(keeper.problems());
+        addresses.problem().ifPresent(all::add);
         if (!layout.recorded()) {
             all.add("the cluster's founding is not on record yet; it needs a majority of the first nodes");
         }
@@ -159,7 +169,8 @@ public final class Membership implements AutoCloseable {
 
     /** What the operator should know, though this node does its part. */
     public List<String> warnings() {
-        return keeper.warnings();
+        return Stream.concat(keeper.warnings().stream(), addresses.warning().stream())
+                .toList();
     }
 
     /**

@@ -12,21 +12,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two channels to each other node of the current plan. Channels are made and closed when the plan changes; a node that
- * stays keeps its own.
+ * Two channels to each other node of the current plan. Channels are made and closed when the plan changes or a node
+ * announces a new address; a node that stays at its address keeps its own.
  */
 public final class PeerChannels implements Peers, AutoCloseable {
     private final String selfId;
+    private final Layout layout;
     private final PeerDialer dialer;
     private volatile List<NodeEntry> others = List.of();
     private volatile Map<String, Pair> pairs = Map.of();
+    private AnnouncedAddresses announced = new AnnouncedAddresses();
     private boolean closed;
 
     public PeerChannels(String selfId, Layout layout) {
         this.selfId = selfId;
         this.dialer = new PeerDialer(layout.current().clusterId(), selfId);
-        layout.listen(this::follow);
-        follow(layout.current());
+        this.layout = layout;
+        layout.listen(plan -> follow());
+        follow();
+    }
+
+    /** From now on, announced addresses override those of the plan. */
+    synchronized void prefer(AnnouncedAddresses addresses) {
+        announced = addresses;
+        addresses.onChange(this::follow);
+        follow();
     }
 
     @Override
@@ -73,12 +83,15 @@ public final class PeerChannels implements Peers, AutoCloseable {
         pairs.values().forEach(Pair::close);
     }
 
-    private synchronized void follow(ClusterPlan plan) {
+    private synchronized void follow() {
         if (closed) {
             return;
         }
+        ClusterPlan plan = layout.current();
+        plan.nodes().forEach(announced::expire);
         List<NodeEntry> roster = plan.nodes().stream()
                 .filter(entry -> !entry.nodeId().equals(selfId))
+                .map(announced::resolve)
                 .toList();
         Map<String, Pair> next = new HashMap<>();
         for (NodeEntry entry : roster) {

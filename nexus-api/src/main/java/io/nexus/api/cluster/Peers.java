@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface Peers {
     String selfId();
 
-    /** The roster without this node. */
+    /** The other nodes, with the addresses to dial: a node that has moved may not be in the plan with them yet. */
     List<NodeEntry> others();
 
     /** For small, urgent messages; null if the node is not in the roster. Calls on it need a deadline. */

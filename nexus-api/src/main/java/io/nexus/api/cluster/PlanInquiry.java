@@ -25,10 +25,12 @@ final class PlanInquiry {
     private final Layout layout;
     private final PeerWatch watch;
     private final FoundingWire wire;
+    private final AnnouncedAddresses announced;
     private long leaderlessSince;
     private int asked;
 
-    PlanInquiry(LocalState self, Layout layout, PeerWatch watch, FoundingWire wire) {
+    PlanInquiry(LocalState self, Layout layout, PeerWatch watch, FoundingWire wire, AnnouncedAddresses announced) {
+        this.announced = announced;
         this.self = self;
         this.layout = layout;
         this.watch = watch;
@@ -54,6 +56,7 @@ final class PlanInquiry {
         List<NodeEntry> others = plan.nodes().stream()
                 .filter(node -> !node.nodeId().equals(self.selfId()))
                 .filter(node -> watch.liveness(node.nodeId()).state() == State.UP)
+                .map(announced::resolve)
                 .toList();
         NodeEntry own = new Seats(plan, self.selfId()).entry(self.selfId());
         if (others.isEmpty() || own == null) {

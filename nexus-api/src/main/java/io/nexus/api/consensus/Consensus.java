@@ -107,7 +107,8 @@ public final class Consensus implements AutoCloseable {
         batchers = new SegmentBatchers(with.stamps, tuning.batching(), metrics);
         fatal = with.fatal;
         GroupEvents events = new GroupEvents(with.steps, batchers::wake, this::stopped, fatal);
-        groups = new RatisGroups(setup, with.machines, events, hints, this::opened, this::gone, this::ended);
+        groups =
+                new RatisGroups(setup, with.machines, events, hints, with.peers, this::opened, this::gone, this::ended);
         succession = new Succession(groups, with.peers, segment -> seats(with.plan, segment), with.mayLead, metrics);
         votes = new VoteGuard(new GroupDirectory(setup.directory(), setup.clusterId()), groups::hosted);
         links = new ForwardLinks(with.peers, clusterId, forwarder, tuning.forwarding(), metrics);

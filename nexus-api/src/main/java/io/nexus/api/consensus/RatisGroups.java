@@ -1,6 +1,7 @@
 package io.nexus.api.consensus;
 
 import io.nexus.api.cluster.GroupControl;
+import io.nexus.api.cluster.Peers;
 import io.nexus.api.consensus.GroupMachines.Machine;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.GroupHooks;
@@ -51,6 +52,7 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
     private final Map<Integer, String> stopped = new ConcurrentHashMap<>();
     private final Map<Integer, HostedGroup> hosted = new ConcurrentSkipListMap<>();
     private final RaftTransport transport;
+    private final RaftAddressResolver addresses;
     private final Consumer<HostedGroup> opened;
     private final Consumer<HostedGroup> gone;
     private volatile @Nullable RaftServer server;
@@ -70,11 +72,13 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
             GroupMachines machines,
             GroupHooks hooks,
             OwnerHints hints,
+            Peers peers,
             Consumer<HostedGroup> opened,
             Consumer<HostedGroup> gone,
             Consumer<String> ended) {
         this.setup = setup;
         this.transport = new RaftTransport(setup.nodeId(), this::synced, ended);
+        this.addresses = new RaftAddressResolver(peers);
         this.directory = new GroupDirectory(setup.directory(), setup.clusterId());
         this.machines = machines;
         this.hooks = hooks;
@@ -105,6 +109,7 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
                 .build();
         server = starting;
         changes = new GroupChanges(starting, directory, this::id, ids);
+        addresses.install(starting);
         starting.start();
         for (RaftGroupId id : starting.getGroupIds()) {
             open(id);
@@ -261,6 +266,7 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
     @Override
     public void close() throws IOException {
         closing = true;
+        addresses.close();
         GroupChanges current = changes;
         if (current != null) {
             current.close();

@@ -124,6 +124,7 @@ final class Succession extends SuccessionServiceGrpc.SuccessionServiceImplBase i
         Optional<RaftPeer> former = led.stream()
                 .flatMap(group -> group.peers().stream())
                 .filter(peer -> peer.getId().toString().equals(nodeId))
+                .map(peer -> RaftAddressResolver.resolve(peer, peers))
                 .findFirst();
         if (former.isPresent() && RaftPort.refuses(former.get().getAddress())) {
             after(ARRIVE_MILLIS, () -> report(nodeId));

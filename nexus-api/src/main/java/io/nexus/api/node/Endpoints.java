@@ -127,8 +127,13 @@ final class Endpoints implements AutoCloseable {
                         ports.intact()),
                 version,
                 System::nanoTime);
-        MembershipService members =
-                new MembershipService(ports.cluster(), ports.router(), ids, replication, InstantSource.system());
+        MembershipService members = new MembershipService(
+                ports.cluster(),
+                ports.router(),
+                ids,
+                replication,
+                InstantSource.system(),
+                base.setup().self(base.identity().nodeId()));
         RecordService records = new RecordService(base.records(), recordThreads, ports::isOpen);
         ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
         GrpcServer.Settings settings = base.setup().grpc();

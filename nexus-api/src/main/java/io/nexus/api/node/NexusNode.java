@@ -161,8 +161,8 @@ public final class NexusNode implements AutoCloseable {
         NodeReadiness ready = new NodeReadiness(
                 ports, records.freshness()::complete, entrance::reasons, this::problems, this::warnings);
         readiness = ready;
-        PeerServer peerServer =
-                keep(new PeerServer(setup.peerListen(), identity, List.of(entrance.service()), peerCalls));
+        PeerServer peerServer = keep(new PeerServer(
+                setup.peerListen(), identity, List.of(entrance.service(), entrance.addressService()), peerCalls));
         peerServer.start();
         Endpoints faces = new Endpoints(base, ports, ready, version);
         endpoints = faces;

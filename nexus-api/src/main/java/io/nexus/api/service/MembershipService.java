@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.Command.MarkNode;
 import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.Reason;
@@ -33,10 +34,20 @@ public final class MembershipService {
     private final CommandIds ids;
     private final int replication;
     private final InstantSource clock;
+    private final NodeEntry self;
 
-    /** @param replication members of a segment by this node's configuration */
+    /**
+     * @param replication members of a segment by this node's configuration
+     * @param self this node with its configured addresses
+     */
     public MembershipService(
-            ClusterView cluster, CommandRouter router, CommandIds ids, int replication, InstantSource clock) {
+            ClusterView cluster,
+            CommandRouter router,
+            CommandIds ids,
+            int replication,
+            InstantSource clock,
+            NodeEntry self) {
+        this.self = self;
         this.cluster = cluster;
         this.router = router;
         this.ids = ids;
@@ -99,6 +110,7 @@ public final class MembershipService {
                             members)
                     .exception();
         }
+        refuseWhileMoving(plan);
         refuseUnreachable(plan, node);
         return decide(new AdmitNode(node, JoinTokens.hash(token)), deadlineNanos)
                 .thenApply(done -> new Joined(
@@ -106,30 +118,47 @@ public final class MembershipService {
                         plan.nodes().stream().map(NodeEntry::peerAddr).toList()));
     }
 
-    /** A node without peers in its configuration takes 127.0.0.1 for its address, and its groups keep that for ever. */
+    /** The new node would dial this one at the recorded address and wait there forever. */
+    private void refuseWhileMoving(ClusterPlan plan) {
+        NodeEntry recorded = plan.node(self.nodeId()).orElse(self);
+        if (recorded.hasSameInternalAddresses(self)) {
+            return;
+        }
+        if (plan.featureLevel() < FeatureLevel.LEVEL_1) {
+            throw Problem.upgradeRequired(
+                            "Joining node " + recorded.name() + " at its new address",
+                            FeatureLevel.LEVEL_1,
+                            plan.featureLevel())
+                    .exception();
+        }
+        throw Problem.retry(
+                        Reason.NODE_STARTING,
+                        Duration.ofSeconds(1),
+                        "the cluster has not recorded the new address of node %s yet",
+                        recorded.name())
+                .exception();
+    }
+
+    /** A node without peers in its configuration advertises 127.0.0.1 by default. */
     private static void refuseUnreachable(ClusterPlan plan, NodeEntry node) {
         for (NodeEntry other : plan.nodes()) {
-            if (isLoopback(node.raftAddr()) && !isLoopback(other.raftAddr())) {
+            if (node.onLoopback() && !other.onLoopback()) {
                 throw Problem.field(
                                 "raft_addr",
                                 "%s is where the other nodes do not reach it: set cluster.advertise_host on the new node",
                                 node.raftAddr())
                         .exception();
             }
-            if (!isLoopback(node.raftAddr()) && isLoopback(other.raftAddr())) {
+            if (!node.onLoopback() && other.onLoopback()) {
                 throw Problem.of(
                                 Reason.MEMBERSHIP_REFUSED,
-                                "node %s is known as %s, where a node on another machine cannot reach it: a cluster that"
-                                        + " is to grow needs cluster.advertise_host before its first start",
+                                "node %s is known as %s, where a node on another machine cannot reach it: restart that"
+                                        + " node with cluster.advertise_host set, then join again",
                                 other.name(),
                                 other.raftAddr())
                         .exception();
             }
         }
-    }
-
-    private static boolean isLoopback(String address) {
-        return address.startsWith("127.") || address.startsWith("localhost:") || address.startsWith("[::1]");
     }
 
     public CompletableFuture<Marked> drain(String node, boolean undo, long deadlineNanos) {

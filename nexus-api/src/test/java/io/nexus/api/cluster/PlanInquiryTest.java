@@ -40,7 +40,7 @@ final class PlanInquiryTest extends KeptSeats {
                         .toList());
         told = TestPlans.next(founding, nodes, seats);
         watch.watch(List.of(founding.nodes().get(1).nodeId()));
-        inquiry = new PlanInquiry(self, layout, watch, new Wire());
+        inquiry = new PlanInquiry(self, layout, watch, new Wire(), new AnnouncedAddresses());
     }
 
     @Test

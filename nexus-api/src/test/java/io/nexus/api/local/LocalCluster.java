@@ -152,7 +152,12 @@ public final class LocalCluster implements AutoCloseable {
                 "1.2.3",
                 nanoClock::get);
         membership = new MembershipService(
-                new SteadyCluster(NODE, plan()), router, ids, 3, () -> Instant.ofEpochMilli(clockMillis.get()));
+                new SteadyCluster(NODE, plan()),
+                router,
+                ids,
+                3,
+                () -> Instant.ofEpochMilli(clockMillis.get()),
+                plan().nodes().get(0));
         RecordSettings settings = new RecordSettings(Duration.ofSeconds(5), Duration.ofMillis(500));
         RecordMetrics recordMetrics = new RecordMetrics(new Meters());
         replica = new Records(new Records.Setup(

@@ -90,7 +90,7 @@ final class ServeCommand implements Callable<Integer> {
     static RuntimeException refused(Exception failure) {
         String why = String.valueOf(failure.getMessage());
         if (failure instanceof IdentityRefused refused) {
-            return new CommandFailure(refused.byConfiguration() ? ExitCode.USAGE : ExitCode.STORAGE, why);
+            return new CommandFailure(exitCode(refused), why);
         }
         if (failure instanceof UncheckedIOException unchecked) {
             return new CommandFailure(ExitCode.STORAGE, "cannot start: " + why + ": " + unchecked.getCause());
@@ -103,6 +103,10 @@ final class ServeCommand implements Callable<Integer> {
             return new CommandFailure(ExitCode.REFUSED, "cannot start: " + why);
         }
         return failure instanceof RuntimeException bug ? bug : new IllegalStateException(failure);
+    }
+
+    private static ExitCode exitCode(IdentityRefused refused) {
+        return refused.byConfiguration() ? ExitCode.USAGE : ExitCode.STORAGE;
     }
 
     /** Ratis can wait for ever when it is closed in an unlucky moment; what was acknowledged is on disk anyway. */
@@ -158,7 +162,7 @@ final class ServeCommand implements Callable<Integer> {
     /** A node that cannot keep its word stops at once: no orderly end can be trusted now, and none is needed. */
     private static void fatal(String what, Throwable cause) {
         if (cause instanceof JoinRefused || cause instanceof IdentityRefused) {
-            ExitCode code = cause instanceof JoinRefused ? ExitCode.REFUSED : ExitCode.STORAGE;
+            ExitCode code = cause instanceof IdentityRefused refused ? exitCode(refused) : ExitCode.REFUSED;
             LOG.atError().log("{} This node stops (exit code {}).", what, code.code());
             Runtime.getRuntime().halt(code.code());
         }

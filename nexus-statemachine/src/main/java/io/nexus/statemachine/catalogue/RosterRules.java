@@ -7,11 +7,13 @@ import static io.nexus.statemachine.catalogue.RosterDecision.unchanged;
 import io.nexus.statemachine.command.Command.AdmitNode;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
+import io.nexus.statemachine.command.Command.ChangeNodeAddresses;
 import io.nexus.statemachine.command.Command.IssueToken;
 import io.nexus.statemachine.command.Command.MarkNode;
 import io.nexus.statemachine.command.Command.PreferOwner;
 import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.command.Command.RosterCommand;
+import io.nexus.statemachine.model.AddressChangeValidator;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.JoinToken;
@@ -42,6 +44,9 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
         if (command instanceof RaiseFeatureLevel raise) {
             return raise(raise);
         }
+        if (command instanceof ChangeNodeAddresses change) {
+            return changeAddresses(change);
+        }
         MoveRules moves = new MoveRules(state, plan, clockMillis);
         if (command instanceof BeginMove begin) {
             return moves.begin(begin);
@@ -69,6 +74,26 @@ record RosterRules(RosterState state, ClusterPlan plan, long clockMillis) {
             }
         }
         return changed(state.with(plan.next(plan.nodes(), plan.seats()).withFeatureLevel(command.level())));
+    }
+
+    private RosterDecision changeAddresses(ChangeNodeAddresses command) {
+        NodeEntry node = command.node();
+        if (plan.nodes().contains(node)) {
+            return unchanged(state);
+        }
+        if (!plan.names(node.nodeId())) {
+            return refused(state, "node", "node %s is not in the cluster", node.nodeId());
+        }
+        if (command.planVersion() != plan.version()) {
+            return refused(state, "node", "the plan is at version %d, not %d", plan.version(), command.planVersion());
+        }
+        Optional<String> conflict = AddressChangeValidator.conflict(plan, node);
+        if (conflict.isPresent()) {
+            return refused(state, "node", "%s", conflict.get());
+        }
+        List<NodeEntry> nodes = new ArrayList<>(plan.nodes());
+        nodes.replaceAll(entry -> entry.nodeId().equals(node.nodeId()) ? node : entry);
+        return changed(state.with(plan.next(nodes, plan.seats())));
     }
 
     /* --------------- coming in --------------- */

@@ -4,6 +4,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.AdmitNode;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
+import io.nexus.statemachine.command.Command.ChangeNodeAddresses;
 import io.nexus.statemachine.command.Command.IssueToken;
 import io.nexus.statemachine.command.Command.MarkNode;
 import io.nexus.statemachine.command.Command.PreferOwner;
@@ -22,6 +23,7 @@ final class RosterCommandCodec {
     private static final int ADVANCE_MOVE = 42;
     private static final int PREFER_OWNER = 43;
     private static final int RAISE_FEATURE_LEVEL = 64;
+    private static final int CHANGE_NODE_ADDRESSES = 80;
 
     private RosterCommandCodec() {}
 
@@ -43,6 +45,8 @@ final class RosterCommandCodec {
         } else if (command instanceof PreferOwner prefer) {
             writer.u8(PREFER_OWNER).vint(prefer.planVersion()).vint31(prefer.segment());
             writer.string(prefer.nodeId());
+        } else if (command instanceof ChangeNodeAddresses change) {
+            PlanCodec.writeNode(writer.u8(CHANGE_NODE_ADDRESSES).vint(change.planVersion()), change.node());
         } else if (command instanceof RaiseFeatureLevel raise) {
             writer.u8(RAISE_FEATURE_LEVEL).vint31(raise.level());
             ListCodec.write(writer, raise.confirmedNodeIds(), ByteWriter::string);
@@ -57,6 +61,7 @@ final class RosterCommandCodec {
             case BEGIN_MOVE -> new BeginMove(reader.vint(), reader.vint31(), reader.string(), reader.string());
             case ADVANCE_MOVE -> new AdvanceMove(reader.vint(), SeatMove.Phase.ofCode(reader.u8()), reader.bool());
             case PREFER_OWNER -> new PreferOwner(reader.vint(), reader.vint31(), reader.string());
+            case CHANGE_NODE_ADDRESSES -> new ChangeNodeAddresses(reader.vint(), PlanCodec.readNode(reader));
             case RAISE_FEATURE_LEVEL ->
                 new RaiseFeatureLevel(reader.vint31(), ListCodec.read(reader, 1, ByteReader::string));
             default -> GroupCommandCodec.read(type, reader);

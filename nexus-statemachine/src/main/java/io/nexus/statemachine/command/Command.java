@@ -360,6 +360,19 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Replaces the name and the addresses of the node with the same id. Accepted without effect if they are recorded
+     * already.
+     *
+     * @param planVersion the command is rejected at any other version, so a late retry cannot undo a later change
+     */
+    record ChangeNodeAddresses(long planVersion, NodeEntry node) implements RosterCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_1;
+        }
+    }
+
     /** Commands that have a file of their own: {@link CatalogueCommand}, {@link SeatCommand}, {@link ShrinkPool}. */
     non-sealed interface Further extends Command {}
 }

@@ -2,6 +2,7 @@ package io.nexus.statemachine.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -94,6 +95,10 @@ public record ClusterPlan(
         List<List<String>> next = new ArrayList<>(seats);
         next.set(segment, change.apply(seats.get(segment)));
         return next(nodes, next);
+    }
+
+    public Optional<NodeEntry> node(String nodeId) {
+        return nodes.stream().filter(node -> node.nodeId().equals(nodeId)).findFirst();
     }
 
     public boolean names(String nodeId) {

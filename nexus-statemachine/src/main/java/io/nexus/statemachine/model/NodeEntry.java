@@ -5,6 +5,16 @@ import java.util.List;
 /** A node of the roster: its identity (from its disk) and where it is reached; addresses are {@code host:port}. */
 public record NodeEntry(
         String nodeId, String name, String peerAddr, String raftAddr, String grpcAddr, String httpAddr) {
+    /** True if both entries have the same peer address and Raft address, the two that other nodes dial. */
+    public boolean hasSameInternalAddresses(NodeEntry other) {
+        return peerAddr.equals(other.peerAddr) && raftAddr.equals(other.raftAddr);
+    }
+
+    /** True if only processes on the same machine can reach the node. */
+    public boolean onLoopback() {
+        return raftAddr.startsWith("127.") || raftAddr.startsWith("localhost:") || raftAddr.startsWith("[::1]");
+    }
+
     /** What people call the node; the id itself if it is none of these. */
     public static String nameOf(String nodeId, List<NodeEntry> nodes) {
         for (NodeEntry node : nodes) {
