@@ -10,13 +10,15 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
- * Sends a group's log to one follower, as Ratis 3.3.0 does but for two things. Its thread is woken only if there is
+ * Sends a group's log to one follower, as Ratis 3.3.0 does but for two things and
+ * {@link #getNextIndexForInconsistency one repair}. Its thread is woken only if there is
  * something to send: Ratis wakes it five times for an entry, and with many groups that is much of what an entry costs.
  * And a follower hears soon that an entry is committed ({@link CommitNews}): Ratis tells it with the next entry, or after
  * half a second, and a member would know less than a node that follows the feed.
  */
 final class PromptAppender extends GrpcLogAppender {
     private final CommitNews news;
+    private final LostEntryDetector lostEntries = new LostEntryDetector();
     /** Up to here the follower was told, or will be before it could hear anything else. */
     private volatile long toldIndex = RaftLog.INVALID_LOG_INDEX;
 
@@ -41,6 +43,17 @@ final class PromptAppender extends GrpcLogAppender {
         } else if (hasNews()) {
             news.tellSoon(this);
         }
+    }
+
+    /**
+     * After a rejected heartbeat Ratis 3.3.0 never lowers nextIndex below matchIndex + 1, so a follower that lost
+     * acknowledged entries would stay behind in an idle group. This resends the log from where the follower's ends.
+     */
+    @Override
+    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+        long next = super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+        boolean lost = lostEntries.rejected(getFollower().getMatchIndex(), replyNextIndex, System.nanoTime());
+        return lost ? Math.min(next, replyNextIndex) : next;
     }
 
     /** The follower has entries that it does not know to be committed. */
