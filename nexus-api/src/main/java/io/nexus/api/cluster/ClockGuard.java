@@ -1,6 +1,5 @@
 package io.nexus.api.cluster;
 
-import io.nexus.api.consensus.Stamps;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -24,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * all the same, and a node that cannot be is still as good as any at everything else.
  *
  * <p>Of an even number of clocks the earlier of the two in the middle counts: two nodes cannot tell which of them is
- * wrong, and by the earlier clock no lease ends too soon. A majority of clocks that are wrong alike is not noticed.
+ * wrong, and by the earlier clock no lease ends too soon. A majority of clocks that are wrong alike is not noticed
+ * here: {@link LeaseClock}, which slews towards this time, keeps their steps out of the log.
  *
  * <p>After the start nothing is stamped until a majority of the roster's clocks is known, for {@value #GRACE_SECONDS}
  * seconds from the first heartbeat at most: a node that is elected and not heard of by heartbeat would otherwise stop its
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe, never blocks.
  */
-public final class ClockGuard implements Stamps {
+public final class ClockGuard {
     private static final Logger log = LoggerFactory.getLogger(ClockGuard.class);
     private static final long GRACE_SECONDS = 3;
     /**
@@ -107,7 +107,7 @@ public final class ClockGuard implements Stamps {
         }
     }
 
-    @Override
+    /** The cluster's wall time in milliseconds since the epoch; empty until the clocks have been compared. */
     public OptionalLong millis() {
         long now = nanos.getAsLong();
         if (!comparable(now)) {
@@ -145,8 +145,17 @@ public final class ClockGuard implements Stamps {
 
     private boolean comparable(long now) {
         Long asked = askedNanos;
-        boolean majority = (heard.size() + 1) * 2 > others + 1;
-        return asked != null && (majority || now - asked > TimeUnit.SECONDS.toNanos(GRACE_SECONDS));
+        return asked != null && (knowsMajority() || now - asked > TimeUnit.SECONDS.toNanos(GRACE_SECONDS));
+    }
+
+    /** Whether the wall clocks of a majority of the nodes are known, this node's included. */
+    boolean knowsMajority() {
+        return (heard.size() + 1) * 2 > others + 1;
+    }
+
+    /** Whether the wall clocks of all nodes are known. */
+    boolean knowsAll() {
+        return heard.size() >= others;
     }
 
     private long median(long own, long now) {

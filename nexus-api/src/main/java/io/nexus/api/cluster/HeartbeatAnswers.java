@@ -26,9 +26,9 @@ final class HeartbeatAnswers {
     private final Layout layout;
     private final MajorityProof proofs;
     private final OwnerNews owners;
-    private final ClockGuard clock;
+    private final LeaseClock clock;
 
-    HeartbeatAnswers(LocalState self, Layout layout, MajorityProof proofs, OwnerNews owners, ClockGuard clock) {
+    HeartbeatAnswers(LocalState self, Layout layout, MajorityProof proofs, OwnerNews owners, LeaseClock clock) {
         this.self = self;
         this.layout = layout;
         this.proofs = proofs;
@@ -64,7 +64,7 @@ final class HeartbeatAnswers {
             }
         }
         if (!request.getProofOnly()) {
-            reply.setWallMs(clock.wallMillis());
+            reply.setWallMs(clock.wallMillis()).setLeaseClockMs(clock.publishedMillis());
             layout.current().groups().forEach(segment -> report(segment, request.getFrom(), reply));
         }
         return reply.build();

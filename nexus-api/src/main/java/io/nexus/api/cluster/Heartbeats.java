@@ -23,7 +23,7 @@ final class Heartbeats {
     private final Sinks sinks;
 
     /** Where the answers go. */
-    record Sinks(MajorityProof proofs, PeerWatch watch, Freshness freshness, OwnerNews owners, ClockGuard clock) {}
+    record Sinks(MajorityProof proofs, PeerWatch watch, Freshness freshness, OwnerNews owners, LeaseClock clock) {}
 
     Heartbeats(
             LocalState self,
@@ -79,7 +79,7 @@ final class Heartbeats {
         }
         long now = self.nanos().getAsLong();
         sinks.watch.answered(PeerReport.of(reply, now));
-        sinks.clock.heard(node, reply.getWallMs(), round.sentNanos(), now);
+        sinks.clock.heard(node, reply.getWallMs(), reply.getLeaseClockMs(), round.sentNanos(), now);
         sinks.proofs.agreed(round, node, reply.getConfirmedList());
         for (Head head : reply.getHeadsList()) {
             // The answer was made after the question: the clocks of the two nodes need not agree.

@@ -48,7 +48,7 @@ public final class Membership implements AutoCloseable {
      * @param clock hears of the others' clocks
      */
     public record Ports(
-            GroupControl control, CommandRouter router, OwnerNews owners, Executor answers, ClockGuard clock) {}
+            GroupControl control, CommandRouter router, OwnerNews owners, Executor answers, LeaseClock clock) {}
 
     /**
      * What was there before.

@@ -33,6 +33,7 @@ public final class MetricNames {
     public static final String SEGMENT_STALENESS = "nexus_segment_staleness_seconds";
     public static final String CLOCK_OFFSET = "nexus_clock_offset_seconds";
     public static final String CLOCK_CORRECTED = "nexus_clock_corrected";
+    public static final String LEASE_CLOCK_LAG = "nexus_lease_clock_lag_seconds";
     public static final String STORE_SIZE = "nexus_store_size_bytes";
     public static final String STORE_UNFLUSHED = "nexus_store_unflushed_bytes";
     public static final String STORE_MERGES = "nexus_store_merges";
@@ -92,6 +93,7 @@ public final class MetricNames {
             gauge(SEGMENT_STALENESS, "This node's copy is at most this old; NaN while unknown", "segment"),
             gauge(CLOCK_OFFSET, "This node's wall clock minus the median of the cluster's clocks"),
             gauge(CLOCK_CORRECTED, "1 while leases are stamped by the median because this node's clock is off too far"),
+            gauge(LEASE_CLOCK_LAG, "The cluster's wall time minus the lease clock; far from 0 after a clock step"),
             gauge(STORE_SIZE, "Bytes of the node's store on disk"),
             gauge(STORE_UNFLUSHED, "Bytes of the node's store in memtables, not yet flushed to table files"),
             gauge(STORE_MERGES, "Merges of the store's files that run now: they take what the cores have left"),

@@ -132,7 +132,7 @@ final class Endpoints implements AutoCloseable {
                 ports.router(),
                 ids,
                 replication,
-                InstantSource.system(),
+                ports.clockAtHand(InstantSource.system()),
                 base.setup().self(base.identity().nodeId()));
         RecordService records = new RecordService(base.records(), recordThreads, ports::isOpen);
         ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
@@ -143,7 +143,8 @@ final class Endpoints implements AutoCloseable {
                 new StreamEndpoint.Limits(settings.defaultDeadline(), settings.maxDeadline()),
                 base.meters());
         Keyspace keyspace = new Keyspace(subtrees(base, cluster), ages, keyspaceThreads);
-        Queries queries = new Queries(ages, base.pools(), further, InstantSource.system(), keyspaceThreads);
+        Queries queries =
+                new Queries(ages, base.pools(), further, ports.clockAtHand(InstantSource.system()), keyspaceThreads);
         GatewayService gateways = new GatewayService(base.pools(), groupFinder, finder, ports.router(), ids);
         backups = new BackupEndpoint(base.store(), ports.cluster(), ports.intact(), base.records());
         RestoreEndpoint restores = new RestoreEndpoint(

@@ -6,6 +6,7 @@ import io.nexus.api.audit.ClusterAudit;
 import io.nexus.api.cluster.ClockGuard;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.Layout;
+import io.nexus.api.cluster.LeaseClock;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.Membership;
 import io.nexus.api.cluster.PeerChannels;
@@ -40,6 +41,7 @@ import io.nexus.api.service.LookupThreads;
 import io.nexus.api.service.OwnerReadEndpoint;
 import io.nexus.api.service.StepWaiters;
 import io.nexus.api.service.UpgradeService;
+import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeStanding;
@@ -72,6 +74,7 @@ final class RunningNode implements AutoCloseable {
     private final RecoveryKeeper keeper;
     private final PeerChannels channels;
     private final ClockGuard clock;
+    private final LeaseClock leaseClock;
     private final FeedHub hub;
     private final FeedListener listeners;
     private final FeedEndpoint feedEndpoint;
@@ -102,6 +105,8 @@ final class RunningNode implements AutoCloseable {
         channels = new PeerChannels(self, layout);
         clock = new ClockGuard(
                 InstantSource.system(), System::nanoTime, base.setup().clock());
+        leaseClock =
+                new LeaseClock(clock, System::nanoTime, base.setup().clock().max(), this::latestAppliedTimestamp);
         feedMetrics = new FeedMetrics(base.meters());
         hub = new FeedHub(plan.segmentCount() + 1, base.store(), feedMetrics);
         StepWaiters waiters = new StepWaiters(base.store(), base.setup().segmentsMax());
@@ -126,7 +131,7 @@ final class RunningNode implements AutoCloseable {
         membership = new Membership(
                 new Membership.Base(base.identity(), layout, channels, base.entrance(), base.threads()),
                 state,
-                new Membership.Ports(following, consensus.router(), consensus.groups()::learnOwner, proofs, clock),
+                new Membership.Ports(following, consensus.router(), consensus.groups()::learnOwner, proofs, leaseClock),
                 base.setup().heartbeats());
         recovery = new RecoveryPorts(
                 self,
@@ -205,6 +210,7 @@ final class RunningNode implements AutoCloseable {
     void start(LatePorts ports, PeerServer peerServer) throws IOException {
         base.meters().gauge(MetricNames.CLOCK_OFFSET, () -> clock.offsetMillis() / 1e3);
         base.meters().gauge(MetricNames.CLOCK_CORRECTED, () -> clock.corrected() ? 1 : 0);
+        base.meters().gauge(MetricNames.LEASE_CLOCK_LAG, () -> leaseClock.lagMillis() / 1e3);
         base.meters().gauge(MetricNames.FEATURE_LEVEL, () -> layout.current().featureLevel());
         base.meters().gauge(MetricNames.FEATURE_LEVEL_SUPPORTED, () -> FeatureLevel.HIGHEST);
         hub.start();
@@ -234,7 +240,14 @@ final class RunningNode implements AutoCloseable {
         scrubber.start();
         base.watches().start(mending);
         ports.open(new LatePorts.Ports(
-                membership.view(), consensus.groups(), consensus.router(), lookups, feed, mending, clock, channels));
+                membership.view(),
+                consensus.groups(),
+                consensus.router(),
+                lookups,
+                feed,
+                mending,
+                leaseClock,
+                channels));
         membership.start().whenComplete((done, failure) -> {
             if (failure != null) {
                 fatal.fatal("The node could not create its groups.", failure);
@@ -269,6 +282,7 @@ final class RunningNode implements AutoCloseable {
         return Stream.of(
                         UpgradeService.warning(layout.current()).stream(),
                         clock.warning().stream(),
+                        leaseClock.warning().stream(),
                         membership.warnings().stream(),
                         rebalancer.warnings().stream(),
                         keeper.warnings().stream(),
@@ -330,8 +344,19 @@ final class RunningNode implements AutoCloseable {
                 this::mayLead,
                 base.meters(),
                 fatal,
-                clock,
+                leaseClock,
                 new Random(new SecureRandom().nextLong()));
+    }
+
+    private long latestAppliedTimestamp() {
+        return layout.current()
+                .groups()
+                .mapToLong(segment -> {
+                    Position position = base.store().segment(segment).position();
+                    return position == null ? 0 : position.clockMillis();
+                })
+                .max()
+                .orElse(0);
     }
 
     private boolean alive(String nodeId) {

@@ -113,7 +113,7 @@ final class MemberNode {
                         (segment, id, command, deadline) -> meta.decide(command),
                         (segment, term, node) -> owners.put(segment, node),
                         ForkJoinPool.commonPool(),
-                        guard),
+                        new LeaseClock(guard, System::nanoTime, ClockGuard.Settings.DEFAULT.max(), () -> 0)),
                 QUICK);
         membership = joined;
         joined.start().thenRun(() -> established = true);

@@ -43,7 +43,8 @@ final class StalenessNode {
         identity.replace(world.plan);
         Layout layout = new Layout(identity, store.segment(0), Runnable::run);
         LocalState self = new LocalState(id, groups, store, segment -> true, this::nanos);
-        ClockGuard clock = new ClockGuard(() -> Instant.EPOCH, this::nanos, ClockGuard.Settings.DEFAULT);
+        ClockGuard guard = new ClockGuard(() -> Instant.EPOCH, this::nanos, ClockGuard.Settings.DEFAULT);
+        LeaseClock clock = new LeaseClock(guard, this::nanos, ClockGuard.Settings.DEFAULT.max(), () -> 0);
         PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, this::nanos, name -> name);
         EventThread events = new EventThread(thread);
         HeartbeatWire wire = this::send;
