@@ -1,0 +1,224 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.crdt.Position;
+import io.nexus.crdt.RowChange;
+import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.RestoreCommand;
+import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.compat.Replica;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.Orphan;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.rows.RowKeys;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** Applies a seeded sequence of every segment command to a replica, for the command log fixture. */
+public final class SegmentWorkload {
+    public static final int SEGMENT = TestSegment.SEGMENT;
+
+    private static final int BATCHES_PER_PHASE = 30;
+    private static final int RESTORED_POOL = 5;
+    private static final int REMOTE_POOL = 7;
+    private static final long BACKUP = 11;
+    private static final SeatCommand.GroupView GROUP = new SeatCommand.GroupView(9, 0, List.of(1, 2));
+
+    private final Replica replica;
+    private final SplittableRandom random;
+    private final RandomCommands commands;
+    private final List<Envelope> sent = new ArrayList<>();
+    private final List<Allocation> answered = new ArrayList<>();
+    private long nowMillis = TestSegment.START;
+
+    public SegmentWorkload(Replica replica, long seed) {
+        this.replica = replica;
+        random = new SplittableRandom(seed);
+        commands = new RandomCommands(random.split());
+    }
+
+    /** Runs random traffic, a recovery, a restore and the removal of the pools. */
+    public void runMixed() {
+        List<Command> opening = commands.opening();
+        apply(opening);
+        traffic();
+        List<RowChange> earlier = rowsOfFirstPool(RowKeys.ALLOCATION, RowKeys.HISTORY, RowKeys.RESERVATION);
+        traffic();
+        recover(earlier);
+        traffic();
+        restore(((Command.OpenPool) opening.get(0)).pool(), earlier);
+        traffic();
+        apply(List.of(new Command.EndPool(1), new Command.EndPool(2), new Command.SealPool(RESTORED_POOL)));
+        nowMillis += 3_600_000;
+        applyDue();
+    }
+
+    /** Releases more sessions of one gateway than one entry changes, so that FinishRelease has work to do. */
+    public void runLargeGatewayRelease() {
+        apply(List.of(new Command.OpenPool(TestSegment.entry(TestSegment.spec("10.8.0.0/19", 32, 600), 1))));
+        List<Command> sessions = new ArrayList<>();
+        for (int i = 0; i < GatewayReleases.ROWS_PER_BATCH + 20; i++) {
+            sessions.add(new Command.Allocate(
+                    1, Identity.of("s" + i), TestSegment.NO_MAC, null, null, 0, new Attachment("g0", "")));
+        }
+        apply(sessions);
+        nowMillis += 1_000;
+        apply(List.of(new Command.ReleaseGateway(1, "g0")));
+        apply(List.of(sessions.get(sessions.size() - 1)));
+        applyDue();
+    }
+
+    private void traffic() {
+        for (int i = 0; i < BATCHES_PER_PHASE; i++) {
+            nowMillis += commands.pause();
+            List<Envelope> batch = new ArrayList<>();
+            for (int left = random.nextInt(4); left >= 0; left--) {
+                boolean isRetry = random.nextInt(10) == 0;
+                batch.add(isRetry ? recent(sent) : envelope(next()));
+            }
+            applyEnvelopes(batch);
+            if (random.nextInt(5) == 0) {
+                applyDue();
+            }
+        }
+    }
+
+    private Command next() {
+        if (answered.isEmpty() || random.nextInt(4) > 0) {
+            return commands.next();
+        }
+        Allocation known = recent(answered);
+        Identity owner = known.owner();
+        int instance = known.instance();
+        boolean flag = random.nextBoolean();
+        return switch (random.nextInt(9)) {
+            case 0 -> new Command.Foresee(TestSegment.allocate(instance, "s" + random.nextInt(7)));
+            case 1 -> new Command.ReleaseGateway(instance, "g0", nowMillis - 5_000, flag ? 0 : -1);
+            case 2, 3 ->
+                new SeatCommand.TakeSeat(
+                        GROUP, random.nextInt(3), flag, owner, known.mac(), null, null, 30, Attachment.NONE);
+            case 4 -> new SeatCommand.ClaimSeat(GROUP, owner, null, remote(owner), flag);
+            case 5 -> new SeatCommand.ClaimSeat(GROUP, owner, SeatCommand.Holding.of(remote(owner)), null, flag);
+            case 6 -> new SeatCommand.ForgetClaim(GROUP.group(), owner, SeatCommand.Holding.of(remote(owner)));
+            case 7 -> new SeatCommand.LeaveSeat(instance, owner, known.causalLength());
+            default ->
+                new SeatCommand.KeepSeat(
+                        instance,
+                        known.causalLength(),
+                        flag,
+                        1_000_000L + sent.size(),
+                        false,
+                        owner,
+                        known.mac(),
+                        null,
+                        45,
+                        Attachment.NONE);
+        };
+    }
+
+    /** Returns an allocation in a pool of another segment. */
+    private static Allocation remote(Identity owner) {
+        long start = TestSegment.START;
+        return new Allocation(
+                "remote",
+                "default",
+                REMOTE_POOL,
+                1,
+                TestSegment.prefix("10.7.0.1/32"),
+                owner,
+                TestSegment.NO_MAC,
+                AllocType.PERMANENT,
+                start,
+                start,
+                0,
+                1,
+                1,
+                1,
+                1);
+    }
+
+    private void recover(List<RowChange> earlier) {
+        Position parent = Position.start(SEGMENT, 1, 9);
+        apply(List.of(new Command.BeginIncarnation(new Incarnation(SEGMENT, 2, 77, parent, List.of("n1"), true))));
+        apply(List.of(next(), next(), next()));
+        List<Orphan> orphans = earlier.stream()
+                .filter(row -> RowKeys.isAllocation(row.key()))
+                .map(row -> new Orphan(1, RowKeys.unit(row.key()), row.value()))
+                .toList();
+        apply(List.of(new Command.AdoptOrphans(2, orphans, false), new Command.AdoptOrphans(2, List.of(), true)));
+    }
+
+    /** Restores the earlier rows twice: into the pool that has changed since, and into a new pool. */
+    private void restore(PoolEntry pool, List<RowChange> earlier) {
+        for (int instance : List.of(pool.instance(), RESTORED_POOL)) {
+            PoolEntry target = new PoolEntry(pool.spec(), instance, SEGMENT, 0, true);
+            List<RowChange> rows = earlier.stream()
+                    .map(row -> new RowChange(
+                            ByteBuffer.wrap(row.key().clone())
+                                    .putInt(1, instance)
+                                    .array(),
+                            row.value()))
+                    .toList();
+            apply(List.of(new RestoreCommand.BeginRestore(target, false, BACKUP, 40, 1, 0, 0)));
+            apply(List.of(new RestoreCommand.RestoreRows(
+                    instance, BACKUP, 0, rows.size(), rows, Restoration.Stage.COMPLETE)));
+        }
+    }
+
+    private List<RowChange> rowsOfFirstPool(byte... kinds) {
+        List<RowChange> rows = new ArrayList<>();
+        for (byte kind : kinds) {
+            replica.rows().scan(RowKeys.allOf(kind), (key, value) -> {
+                if (RowKeys.instance(key) == 1) {
+                    rows.add(new RowChange(key.clone(), value.clone()));
+                }
+            });
+        }
+        return rows;
+    }
+
+    private void applyDue() {
+        List<Command> due = replica.due(nowMillis);
+        if (!due.isEmpty()) {
+            apply(due);
+        }
+    }
+
+    private void apply(List<Command> batch) {
+        applyEnvelopes(batch.stream().map(this::envelope).toList());
+    }
+
+    private void applyEnvelopes(List<Envelope> batch) {
+        List<Outcome> outcomes = replica.apply(new Batch(nowMillis, batch));
+        for (int i = 0; i < batch.size(); i++) {
+            if (outcomes.get(i) instanceof Outcome.Accepted accepted) {
+                accepted.allocations().stream()
+                        .filter(allocation -> allocation.instance() != REMOTE_POOL)
+                        .forEach(answered::add);
+                if (batch.get(i).command() instanceof ShrinkPool shrink) {
+                    commands.shrunk(shrink);
+                }
+            }
+        }
+    }
+
+    private Envelope envelope(Command command) {
+        Envelope envelope = new Envelope(sent.size() + 1L, command);
+        sent.add(envelope);
+        return envelope;
+    }
+
+    private <T> T recent(List<T> list) {
+        return list.get(list.size() - 1 - random.nextInt(Math.min(list.size(), 12)));
+    }
+}
