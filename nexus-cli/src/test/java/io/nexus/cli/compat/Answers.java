@@ -1,0 +1,103 @@
+package io.nexus.cli.compat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Records a node's answers as JSON lines, and compares another node with them. The other node may add JSON fields,
+ * headers and trailing CSV columns. A recorded value of {@value #ANY} matches every value, but the field must exist.
+ */
+final class Answers {
+    private static final String ANY = "*";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Text for people, and values that depend on the moment of the request. */
+    private static final Set<String> ALWAYS_VARYING =
+            Set.of("error", "why", "as_of", "staleness_ms", "token", "forecast", "known_from", "owner");
+
+    private static final Set<String> SET_BY_A_WRITE = Set.of("allocated_at", "last_renewed", "expires_at");
+
+    private Answers() {}
+
+    /** Asks the questions of the workload. The values of the named fields are not recorded. */
+    static void record(Caller caller, Set<String> varying, Path file) throws IOException, InterruptedException {
+        List<String> lines = new ArrayList<>();
+        for (String request : Workload.questions()) {
+            Set<String> masked = new HashSet<>(varying);
+            masked.addAll(ALWAYS_VARYING);
+            if (request.startsWith("POST ")) {
+                masked.addAll(SET_BY_A_WRITE);
+            }
+            ObjectNode answer = ask(caller, request);
+            mask(answer.get("body"), masked);
+            lines.add(answer.toString());
+        }
+        Files.write(file, lines);
+    }
+
+    /** Repeats each recorded request, and describes every value that differs. */
+    static List<String> differences(Caller caller, Path file) throws IOException, InterruptedException {
+        List<String> lines = Files.readAllLines(file);
+        if (lines.isEmpty()) {
+            throw new IOException(file + " has no answers");
+        }
+        List<String> differences = new ArrayList<>();
+        for (String line : lines) {
+            JsonNode recorded = JSON.readTree(line);
+            String request = recorded.get("request").asText();
+            compare(request + ": ", recorded, ask(caller, request), differences);
+        }
+        return differences;
+    }
+
+    private static ObjectNode ask(Caller caller, String request) throws IOException, InterruptedException {
+        Caller.Reply reply = caller.send(request);
+        ObjectNode answer = JSON.createObjectNode().put("request", request).put("status", reply.status());
+        ObjectNode headers = answer.putObject("headers");
+        reply.headers().forEach(name -> headers.put(name, ANY));
+        ArrayNode body = answer.putArray("body");
+        if (reply.body().startsWith("{")) {
+            body.addAll(JSON.readerFor(JsonNode.class)
+                    .<JsonNode>readValues(reply.body())
+                    .readAll());
+        } else {
+            reply.body().lines().forEach(line -> body.addObject().put("csv", line));
+        }
+        return answer;
+    }
+
+    private static void mask(JsonNode node, Set<String> fields) {
+        if (node instanceof ObjectNode object) {
+            fields.stream().filter(object::has).forEach(field -> object.put(field, ANY));
+        }
+        node.forEach(child -> mask(child, fields));
+    }
+
+    private static void compare(String path, JsonNode recorded, JsonNode current, List<String> differences) {
+        if (recorded.isObject() && current.isObject()) {
+            for (Map.Entry<String, JsonNode> field : recorded.properties()) {
+                compare(path + "." + field.getKey(), field.getValue(), current.path(field.getKey()), differences);
+            }
+        } else if (recorded.isArray() && current.isArray() && recorded.size() == current.size()) {
+            for (int i = 0; i < recorded.size(); i++) {
+                compare(path + "[" + i + "]", recorded.get(i), current.get(i), differences);
+            }
+        } else if (current.isMissingNode()) {
+            differences.add(path + " is missing");
+        } else if (!recorded.equals(current)
+                && !recorded.asText().equals(ANY)
+                && !(path.endsWith(".csv") && current.asText().startsWith(recorded.asText() + ","))) {
+            differences.add(path + " was " + recorded + " and is " + current);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.nexus.cli.compat;
+
+import io.nexus.cli.NexusCommand;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Sends requests to one node. A request is a line of text: {@code nexus ARGUMENTS} or {@code METHOD PATH [BODY]}. */
+final class Caller {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final NodePorts ports;
+
+    /**
+     * @param status the HTTP status or the exit code
+     * @param headers the names of the {@code X-Nexus-*} headers, in lower case
+     */
+    record Reply(int status, List<String> headers, String body, String errorOutput) {}
+
+    Caller(NodePorts ports) {
+        this.ports = ports;
+    }
+
+    Reply send(String request) throws IOException, InterruptedException {
+        return request.startsWith("nexus ") ? run(words(request)) : exchange(request);
+    }
+
+    /** Sends a request that must succeed, and returns the body. */
+    String require(String request) throws IOException, InterruptedException {
+        return succeeded(request, send(request));
+    }
+
+    /** Runs a command that must succeed. The operands, such as paths, may contain spaces. */
+    String requireCommand(String command, Object... operands) {
+        List<String> arguments = words(command);
+        for (Object operand : operands) {
+            arguments.add(operand.toString());
+        }
+        return succeeded(command, run(arguments));
+    }
+
+    private static String succeeded(String request, Reply reply) {
+        if (reply.status() != 0 && reply.status() / 100 != 2) {
+            throw new AssertionError(request + " failed: " + reply);
+        }
+        return reply.body();
+    }
+
+    private static List<String> words(String command) {
+        return new ArrayList<>(List.of(command.substring("nexus ".length()).split(" ")));
+    }
+
+    private Reply run(List<String> arguments) {
+        arguments.addAll(List.of("--server", ports.grpc(), "--timeout", Long.toString(TIMEOUT.toSeconds())));
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = NexusCommand.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(arguments.toArray(String[]::new));
+        return new Reply(exitCode, List.of(), out.toString(), err.toString());
+    }
+
+    private Reply exchange(String request) throws IOException, InterruptedException {
+        String[] parts = request.split(" ", 3);
+        HttpRequest.BodyPublisher body =
+                parts.length == 3 ? HttpRequest.BodyPublishers.ofString(parts[2]) : HttpRequest.BodyPublishers.noBody();
+        HttpResponse<String> response = client.send(
+                HttpRequest.newBuilder(URI.create("http://" + ports.http() + parts[1]))
+                        .method(parts[0], body)
+                        .header("Accept", "*/*")
+                        .timeout(TIMEOUT)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        List<String> headers = response.headers().map().keySet().stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .filter(name -> name.startsWith("x-nexus-"))
+                .sorted()
+                .toList();
+        return new Reply(response.statusCode(), headers, response.body(), "");
+    }
+}

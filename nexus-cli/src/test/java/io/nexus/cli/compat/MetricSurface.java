@@ -1,0 +1,42 @@
+package io.nexus.cli.compat;
+
+import io.nexus.api.audit.AuditMetrics;
+import io.nexus.api.consensus.ConsensusMetrics;
+import io.nexus.api.feed.FeedMetrics;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.placement.PlacementMetrics;
+import io.nexus.api.records.RecordMetrics;
+import io.nexus.api.recovery.RecoveryKeeper;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Describes metric names and labels: those that the code declares, and those that a node exports. */
+final class MetricSurface {
+    private static final Pattern SAMPLE = Pattern.compile("^(\\w+)(.*)$", Pattern.MULTILINE);
+    private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
+
+    private MetricSurface() {}
+
+    static Surface of(String scrape) {
+        Surface surface = new Surface();
+        MetricNames declared = MetricNames.base()
+                .with(ConsensusMetrics.HELP)
+                .with(FeedMetrics.HELP)
+                .with(PlacementMetrics.HELP)
+                .with(RecordMetrics.HELP)
+                .with(RecoveryKeeper.HELP)
+                .with(AuditMetrics.HELP);
+        for (MetricNames.Metric metric : declared.all()) {
+            surface.add(metric.name() + " declared");
+            metric.labels().forEach(label -> surface.add(metric.name() + " declared with " + label));
+        }
+        for (Matcher sample = SAMPLE.matcher(scrape); sample.find(); ) {
+            String name = sample.group(1);
+            surface.add(name + " exported");
+            LABEL.matcher(sample.group(2))
+                    .results()
+                    .forEach(label -> surface.add(name + " exported with " + label.group(1)));
+        }
+        return surface;
+    }
+}

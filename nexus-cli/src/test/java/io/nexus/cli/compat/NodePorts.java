@@ -1,0 +1,37 @@
+package io.nexus.cli.compat;
+
+import io.nexus.cli.system.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Four consecutive loopback ports for a single node. */
+record NodePorts(int first) {
+    static NodePorts free() throws IOException {
+        return new NodePorts(FreePorts.base());
+    }
+
+    String grpc() {
+        return address(0);
+    }
+
+    String http() {
+        return address(1);
+    }
+
+    /** Returns the configuration of a node that listens on these ports. Every fixture has two segments. */
+    Map<String, String> environment(Path data) {
+        return Map.of(
+                "NEXUS_PEER_ID", "n1",
+                "NEXUS_SEGMENTS", "2",
+                "NEXUS_DATA_DIR", data.toString(),
+                "NEXUS_GRPC_ADDR", grpc(),
+                "NEXUS_HTTP_ADDR", http(),
+                "NEXUS_PEER_ADDR", address(2),
+                "NEXUS_RAFT_ADDR", address(3));
+    }
+
+    private String address(int offset) {
+        return "127.0.0.1:" + (first + offset);
+    }
+}
