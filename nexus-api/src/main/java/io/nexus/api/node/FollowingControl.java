@@ -20,7 +20,8 @@ record FollowingControl(RatisGroups groups, Supplier<FeedClient> feed, Supplier<
     public CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members) {
         return feed.get()
                 .unfollow(segment)
-                .thenCompose(free -> groups.createGroup(segment, members))
+                .thenCompose(free -> keeper.get().beforeGroupIsCreated(segment))
+                .thenCompose(prepared -> groups.createGroup(segment, members))
                 .thenRun(() -> mending.handedOver(segment));
     }
 
@@ -57,8 +58,12 @@ record FollowingControl(RatisGroups groups, Supplier<FeedClient> feed, Supplier<
 
     @Override
     public CompletableFuture<Void> removeGroup(int segment) {
-        return groups.removeGroup(segment)
-                .thenCompose(gone -> feed.get().follow(segment))
+        return keeper.get()
+                .removeKeepingLog(segment, () -> groups.removeGroup(segment))
+                // Saving the log takes time, in which the node may have been given a new replica.
+                .thenCompose(gone -> groups.group(segment).hosted()
+                        ? CompletableFuture.completedFuture(null)
+                        : feed.get().follow(segment))
                 .thenRun(() -> mending.handedOver(segment));
     }
 }

@@ -145,7 +145,10 @@ final class RunningNode implements AutoCloseable {
                 membership.reports(),
                 mending,
                 incarnations,
-                base.recovery().files());
+                base.recovery().files(),
+                base.setup().directory().raft(),
+                segment -> LatePorts.genesis(clusterId, segment),
+                listeners);
         keeper = new RecoveryKeeper(recovery);
         ClusterView view = membership.view();
         rebalancer = new Rebalancer(
@@ -216,6 +219,7 @@ final class RunningNode implements AutoCloseable {
         hub.start();
         feedEndpoint.start();
         recordEndpoint.start();
+        keeper.beforeGroupsStart();
         consensus.start();
         feed.start();
         for (int segment = 0; segment < layout.current().groupCount(); segment++) {

@@ -10,6 +10,7 @@ import io.nexus.api.consensus.RebuiltGroups;
 import io.nexus.api.v1.InspectReply;
 import io.nexus.api.v1.InspectRequest;
 import io.nexus.api.v1.InspectedCopy;
+import io.nexus.api.v1.KeptFindings;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
@@ -19,6 +20,7 @@ import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.Rows;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.util.function.IntPredicate;
 
@@ -70,6 +72,10 @@ final class Inspection {
                 .setHosted(counts ? logs.incarnation(segment) : 0)
                 .setReady(group.leaderReady())
                 .setLogEnd(logs.logEnd(segment));
+        Unsettled.kept(files, segment)
+                .forEach(kept -> copy.addFindings(KeptFindings.newBuilder()
+                        .setIncarnation(kept.incarnation())
+                        .setNonce(kept.nonce())));
         if (position != null) {
             copy.setPosition(ByteString.copyFrom(PositionCodec.encode(position)))
                     .setHeard(heard(segment, position.incarnation()))
@@ -91,19 +97,23 @@ final class Inspection {
 
     /** Of the segments, because a catalogue that is lost is what the answer is for. */
     private void pools(InspectReply.Builder reply) {
-        int[] next = {1};
+        reply.setInstances(unheardOf(store.segment(0)));
         for (int segment = 1; segment < layout.current().groupCount(); segment++) {
-            store.segment(segment).scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
-                next[0] = Math.max(next[0], RowKeys.instance(key) + 1);
-                PoolRow row = PoolRow.decode(value.clone());
-                if (row.sealed()) {
-                    reply.addSealed(RowKeys.instance(key));
-                } else {
-                    reply.addPools(ByteString.copyFrom(PoolEntryCodec.encode(row.entry())));
-                }
-            });
+            addPools(store.segment(segment), reply);
         }
-        reply.setInstances(Math.max(next[0], unheardOf(store.segment(0))));
+    }
+
+    /** Adds the pools that one copy of a segment knows. */
+    static void addPools(Rows segment, InspectReply.Builder reply) {
+        segment.scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
+            reply.setInstances(Math.max(reply.getInstances(), RowKeys.instance(key) + 1));
+            PoolRow row = PoolRow.decode(value.clone());
+            if (row.sealed()) {
+                reply.addSealed(RowKeys.instance(key));
+            } else {
+                reply.addPools(ByteString.copyFrom(PoolEntryCodec.encode(row.entry())));
+            }
+        });
     }
 
     /** The first number of a pool that this copy of the catalogue has not heard of yet. */

@@ -1,11 +1,14 @@
 package io.nexus.api.recovery;
 
 import io.nexus.api.v1.RecoveryResult;
+import io.nexus.crdt.Branches;
+import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,7 +83,16 @@ final class LateOrphans implements AutoCloseable {
     private void settle(LatePages.Page page, Incarnation now) throws IOException {
         Map<OrphanSearch.Found, CopyFound> orphans = page.read();
         orphans.keySet().removeIf(found -> isThere(now.segment(), found)); // most were renewed since
-        CopyFound source = CopyFound.gone(ports.selfId(), "late-" + page.incarnation() + "-" + page.number());
+        if (page.ofLog()) {
+            // Up to the fork, an entry either is part of the segment's history or lost to a committed one.
+            Branches branches = BranchesRow.of(ports.store().segment(now.segment()));
+            Position left = Position.start(page.segment(), page.incarnation(), page.nonce());
+            orphans.keySet()
+                    .removeIf(found -> LeftBehind.isKept(
+                            AllocationRow.decode(found.orphan().row()), left, branches));
+        }
+        String name = "late-" + page.incarnation() + (page.ofLog() ? "-log-" : "-") + page.number();
+        CopyFound source = CopyFound.gone(ports.selfId(), name);
         RecoveryReport report = new RecoveryReport(ports, now, source, List.of(), orphans);
         List<OrphanSearch.Found> all = List.copyOf(orphans.keySet());
         for (int from = 0; from < all.size(); from += AT_ONCE) {

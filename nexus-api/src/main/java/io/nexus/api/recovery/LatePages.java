@@ -21,18 +21,30 @@ import java.util.stream.Stream;
  */
 final class LatePages {
     private static final int LINES_IN_PAGE = 2_000;
+    private static final String LOG_SERIES = "-log";
     private static final Pattern NAME =
-            Pattern.compile("segment-(\\d+)-left-incarnation-(\\d+)-(\\p{XDigit}{16})-page-(\\d+)\\.jsonl");
+            Pattern.compile("segment-(\\d+)-left-incarnation-(\\d+)-(\\p{XDigit}{16})(-log)?-page-(\\d+)\\.jsonl");
 
     private final RecoveryFiles files;
     private final Position left;
+    private final String series;
     private final StringBuilder lines = new StringBuilder();
     private int count;
 
     /** @param left where the copy was */
     LatePages(RecoveryFiles files, Position left) {
+        this(files, left, "");
+    }
+
+    private LatePages(RecoveryFiles files, Position left, String series) {
         this.files = files;
         this.left = left;
+        this.series = series;
+    }
+
+    /** Pages for the allocations in a log tail, beside those for the rows. */
+    static LatePages ofLog(RecoveryFiles files, Position left) {
+        return new LatePages(files, left, LOG_SERIES);
     }
 
     /**
@@ -40,7 +52,7 @@ final class LatePages {
      *
      * @param incarnation that the copy was of; another one may have had the same number
      */
-    record Page(Path file, int segment, int incarnation, long nonce, int number) {
+    record Page(Path file, int segment, int incarnation, long nonce, boolean ofLog, int number) {
         /** False as long as this node has heard of nothing but what the copy was of. */
         boolean isBefore(Incarnation now) {
             return now.number() > incarnation || (now.number() == incarnation && now.nonce() != nonce);
@@ -74,7 +86,7 @@ final class LatePages {
         int page = (count + LINES_IN_PAGE - 1) / LINES_IN_PAGE;
         files.write(
                 "segment-" + left.stream() + "-left-incarnation-" + left.incarnation() + "-"
-                        + HexFormat.of().toHexDigits(left.nonce()) + "-page-" + page + ".jsonl",
+                        + HexFormat.of().toHexDigits(left.nonce()) + series + "-page-" + page + ".jsonl",
                 lines.toString().getBytes(StandardCharsets.UTF_8));
         lines.setLength(0);
     }
@@ -88,8 +100,12 @@ final class LatePages {
                             Integer.parseInt(name.group(1)),
                             Integer.parseInt(name.group(2)),
                             HexFormat.fromHexDigitsToLong(name.group(3)),
-                            Integer.parseInt(name.group(4))))
-                    .sorted(Comparator.comparing(Page::file))
+                            name.group(4) != null,
+                            Integer.parseInt(name.group(5))))
+                    // A log tail is newer than the rows, and its current allocations precede its ended ones.
+                    .sorted(Comparator.comparing((Page page) -> !page.ofLog())
+                            .thenComparingInt(Page::number)
+                            .thenComparing(Page::file))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + files.directory(), e);

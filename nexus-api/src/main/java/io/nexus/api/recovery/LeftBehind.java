@@ -82,7 +82,7 @@ public final class LeftBehind implements FeedListener {
     }
 
     /** What this copy's own incarnation gave may have been given by another one of the same number. */
-    private static boolean isKept(AllocationRow row, Position left, Branches branches) {
+    static boolean isKept(AllocationRow row, Position left, Branches branches) {
         return row.incarnation() == left.incarnation()
                 ? branches.keeps(Cursor.at(left).atSeq(row.seq()))
                 : branches.valid(row.incarnation(), row.seq());

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The most advanced copy is gone on from: the newest incarnation, then the largest seq. Copies that lead to it have
  * nothing that it has not. Any other, on a branch that was left or ahead of a source that was asked for, may hold
  * allocations that somebody was told of: those are its orphans. Something may be missing altogether if so many members
- * are gone that they alone could have decided, or if a survivor's log goes on after its rows: such entries may have been
- * decided and are not in any copy.
+ * are gone that they alone could have decided. {@link TailPlan} decides how the log entries beyond the source are used.
  *
  * @param reason for the verdict, in a sentence
  * @param source whose copy is gone on from; null if there is none to go on from or no need to
@@ -94,6 +94,7 @@ record RebuildPlan(
                         || copy.name().equals(wanted))
                 .max(Comparator.comparingInt((CopyFound copy) -> at(copy).incarnation())
                         .thenComparingLong(copy -> at(copy).seq())
+                        .thenComparingLong(copy -> at(copy).index())
                         .thenComparing(CopyFound::nodeId))
                 .orElse(null);
         if (source == null) {
@@ -192,6 +193,9 @@ record RebuildPlan(
         for (CopyFound copy : copies) {
             Position position = copy.position();
             largest = Math.max(largest, Math.max(copy.hosted(), position == null ? 0 : position.incarnation()));
+            for (LogSummary log : Objects.requireNonNullElse(copy.logs(), List.<LogSummary>of())) {
+                largest = Math.max(largest, log.incarnation());
+            }
         }
         return largest + 1;
     }
@@ -219,17 +223,17 @@ record RebuildPlan(
             losses.add("the members that are gone could decide alone: whatever was acknowledged after seq " + seq
                     + " and reached no survivor is lost");
         }
-        copies.stream()
-                .filter(copy -> copy.reachable() && copy.position() != null && copy.logEnd() > at(copy).index())
-                .forEach(copy -> losses.add("the log of " + copy.name() + " goes on to entry " + copy.logEnd()
-                        + ", its rows end at " + at(copy).index() + ": what is between may have been decided"));
+        TailPlan tails = TailPlan.of(at(source), copies);
+        losses.addAll(tails.losses());
+        TailPlan.Tail replayed = tails.replayed();
+        long replayable = replayed == null ? 0 : replayed.log().lastCommand() - replayed.firstIndex() + 1;
         long heard = copies.stream()
                 .filter(copy -> copy.position() != null
                         && at(copy).incarnation() == at(source).incarnation())
                 .mapToLong(CopyFound::heard)
                 .max()
                 .orElse(0);
-        if (heard > seq) {
+        if (heard > seq + replayable) {
             losses.add(
                     "a node that is gone was at seq " + heard + ", " + (heard - seq) + " further than the best copy");
         }
@@ -254,14 +258,39 @@ record RebuildPlan(
         copies.stream()
                 .filter(copy -> segment != META && (source == null ? copy.ready() : copy == source))
                 .forEach(copy -> {
-                    if (copy.unsettled()) {
+                    // The decided recovery took over the findings of the rows from which it starts.
+                    if (copy.unsettled() && (decided == null || !decided.beginsAt(at(copy)))) {
                         earlier.add(Unsettled.Rebuilt.at(at(copy)));
                     }
                     if (decided != null && decided.number() > at(copy).incarnation()) {
                         earlier.add(Unsettled.Rebuilt.as(decided)); // lost again, with every copy that was of it
                     }
                 });
-        return earlier;
+        if (source != null) {
+            // The catalogue that recorded such a recovery may be lost too.
+            copies.stream()
+                    .flatMap(copy -> copy.findings().stream())
+                    .filter(kept -> kept.incarnation() > at(source).incarnation())
+                    .forEach(earlier::add);
+        }
+        return earlier.stream().distinct().toList();
+    }
+
+    TailPlan tails() {
+        return source == null ? TailPlan.NONE : TailPlan.of(at(source), copies);
+    }
+
+    /** The node that replays a tail has the only copy of the result, so it must be a member of the new Raft group. */
+    RebuildPlan replayedOn(String nodeId) {
+        if (tails().replayed() == null) {
+            return this;
+        }
+        List<String> led = Stream.concat(Stream.of(nodeId), members.stream())
+                .distinct()
+                .limit(members.size())
+                .toList();
+        return new RebuildPlan(
+                segment, verdict, reason, source, number, led, orphanages, losses, copies, standings, decided);
     }
 
     RebuildPlan losingAlso(String loss) {

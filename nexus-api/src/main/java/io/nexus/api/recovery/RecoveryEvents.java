@@ -1,6 +1,7 @@
 package io.nexus.api.recovery;
 
 import io.nexus.api.cluster.Layout;
+import io.nexus.api.v1.LogTail;
 import io.nexus.api.v1.RecoverEvent;
 import io.nexus.api.v1.SegmentSurvey;
 import io.nexus.api.v1.SurveyedCopy;
@@ -26,7 +27,21 @@ final class RecoveryEvents {
         plan.members().forEach(member -> message.addMembers(NodeEntry.nameOf(member, survey.roster())));
         List<String> seats = layout.current().seats().get(plan.segment());
         plan.copies().forEach(copy -> message.addCopies(copy(copy, plan, seats)));
+        TailPlan tails = plan.tails();
+        if (tails.replayed() != null) {
+            message.addTails(tail(tails.replayed()));
+        }
+        if (plan.segment() != 0) {
+            tails.conflicting().forEach(tail -> message.addTails(tail(tail).setConflicting(true)));
+        }
         return RecoverEvent.newBuilder().setSurvey(message).build();
+    }
+
+    private static LogTail.Builder tail(TailPlan.Tail tail) {
+        return LogTail.newBuilder()
+                .setName(tail.node().name())
+                .setFirstIndex(tail.firstIndex())
+                .setLastIndex(tail.log().lastIndex());
     }
 
     private static SurveyedCopy copy(CopyFound copy, RebuildPlan plan, List<String> seats) {

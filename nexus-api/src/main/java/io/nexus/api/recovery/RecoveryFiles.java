@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * directory, with the reports. Thread-safe; blocks on disk; a disk that fails throws {@link UncheckedIOException}.
  */
 public final class RecoveryFiles {
+    private static final String SCRATCH = "scratch";
+
     private final Path directory;
     private final Path metaFile;
     private final Path groupsFile;
@@ -48,6 +50,16 @@ public final class RecoveryFiles {
 
     public Path directory() {
         return directory;
+    }
+
+    /** A new empty directory for temporary data, on the same file system. */
+    Path newScratchDirectory() throws IOException {
+        return Files.createTempDirectory(Files.createDirectories(directory.resolve(SCRATCH)), "");
+    }
+
+    /** Deletes the temporary data that a crash left behind. */
+    void deleteScratchDirectories() throws IOException {
+        Directories.delete(directory.resolve(SCRATCH));
     }
 
     /** How the meta group goes on, as this node agreed; null if it never had to. */

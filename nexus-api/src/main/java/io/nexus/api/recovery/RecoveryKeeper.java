@@ -7,6 +7,7 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.NodeEntry;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,7 @@ public final class RecoveryKeeper implements AutoCloseable {
     private final RecoveryPorts ports;
     private final Layout layout;
     private final LateOrphans late;
+    private final GroupSwitch groupSwitch;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "recovery-keeper"));
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
@@ -55,6 +57,32 @@ public final class RecoveryKeeper implements AutoCloseable {
         this.ports = ports;
         this.layout = ports.layout();
         this.late = new LateOrphans(ports);
+        this.groupSwitch = new GroupSwitch(ports);
+    }
+
+    /** Keeps the logs of replaced Raft groups, which the start of the Raft server deletes. Blocks on disk. */
+    public void beforeGroupsStart() throws IOException {
+        ports.files().deleteScratchDirectories();
+        layout.current().groups().forEach(segment -> {
+            groupSwitch.retireLogs(segment, ports.incarnations().number(segment));
+            groupSwitch.saveRetiredTails(segment);
+        });
+    }
+
+    /** Installs the rows from which a rebuilt segment starts, if they are staged here. The segment has no writer. */
+    public CompletableFuture<Void> beforeGroupIsCreated(int segment) {
+        return CompletableFuture.runAsync(() -> groupSwitch.installStagedCopy(segment), thread);
+    }
+
+    /** Runs the removal of a Raft group. If a recovery replaced the group, the entries of its log are not lost. */
+    public CompletableFuture<Void> removeKeepingLog(int segment, Supplier<CompletableFuture<Void>> removal) {
+        return CompletableFuture.runAsync(() -> groupSwitch.retireLogs(segment, newest(segment)), thread)
+                .thenCompose(retired -> removal.get())
+                .thenRunAsync(() -> groupSwitch.saveRetiredTails(segment), thread);
+    }
+
+    private int newest(int segment) {
+        return Math.max(ports.incarnations().number(segment), heard(segment));
     }
 
     public void start(Meters meters) {
@@ -97,6 +125,7 @@ public final class RecoveryKeeper implements AutoCloseable {
                 return;
             }
             begin(segment);
+            groupSwitch.cleanUp(segment);
         }
     }
 
@@ -104,7 +133,7 @@ public final class RecoveryKeeper implements AutoCloseable {
         int here = ports.logs().incarnation(segment);
         Incarnation known = ports.incarnations().of(segment);
         int decided = known == null ? 1 : known.number();
-        if (here > 0 && here < Math.max(decided, heard(segment))) {
+        if (here > 0 && here < newest(segment)) {
             return () -> ports.control().removeGroup(segment);
         }
         if (known == null && here == 1 && isToFound(segment)) {

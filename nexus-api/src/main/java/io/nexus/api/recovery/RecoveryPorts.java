@@ -7,7 +7,11 @@ import io.nexus.api.cluster.Peers;
 import io.nexus.api.consensus.CommandRouter;
 import io.nexus.api.consensus.GroupView;
 import io.nexus.api.consensus.RebuiltGroups;
+import io.nexus.api.feed.FeedListener;
+import io.nexus.crdt.Position;
 import io.nexus.statemachine.storage.NodeStore;
+import java.nio.file.Path;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /**
@@ -17,6 +21,9 @@ import java.util.function.IntPredicate;
  * @param router gets commands decided
  * @param reports what the others said in heartbeats, also those that are gone by now
  * @param intact false for a segment whose copy here is suspect or being replaced
+ * @param raftDirectory holds the directories of the Raft groups
+ * @param genesis the position of a segment before its first log entry
+ * @param listener is notified when a staged copy replaces the rows of a segment
  */
 public record RecoveryPorts(
         String selfId,
@@ -30,4 +37,7 @@ public record RecoveryPorts(
         PeerReports reports,
         IntPredicate intact,
         Incarnations incarnations,
-        RecoveryFiles files) {}
+        RecoveryFiles files,
+        Path raftDirectory,
+        IntFunction<Position> genesis,
+        FeedListener listener) {}

@@ -6,6 +6,7 @@ import io.nexus.api.v1.InspectReply;
 import io.nexus.api.v1.RecoverEvent;
 import io.nexus.api.v1.RecoverRequest;
 import io.nexus.api.v1.RecoveryProgress;
+import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.PoolsPage;
@@ -51,6 +52,7 @@ final class RecoveryRun implements RecoveryOrder.Steps {
     private final Survey survey;
     private final Orphans orphans;
     private final EndedPools ended;
+    private final TailReplay tails;
     /** Groups that began in this run; this node may hear of them later. */
     private final Map<Integer, Begun> begun = new HashMap<>();
 
@@ -72,6 +74,7 @@ final class RecoveryRun implements RecoveryOrder.Steps {
         this.random = random;
         this.survey = new Survey(ports);
         this.orphans = new Orphans(ports.files(), survey, request.getAcceptDataLoss());
+        this.tails = new TailReplay(ports.files(), survey);
         this.ended = new EndedPools(ports.store(), ports.incarnations());
     }
 
@@ -90,7 +93,23 @@ final class RecoveryRun implements RecoveryOrder.Steps {
                         .exception();
             }
         }
-        List<RebuildPlan> plans = plans(asked);
+        recover(asked);
+        if (request.getExecute() && request.getSegmentsCount() == 0) {
+            // The replayed tail of the meta group may have created single-replica segments.
+            List<Integer> added = ports.layout()
+                    .current()
+                    .groups()
+                    .filter(segment -> !cluster.has(segment))
+                    .boxed()
+                    .toList();
+            if (!added.isEmpty()) {
+                recover(added);
+            }
+        }
+    }
+
+    private void recover(List<Integer> segments) throws InterruptedException {
+        List<RebuildPlan> plans = plans(segments);
         plans.forEach(plan -> events.accept(RecoveryEvents.survey(plan, survey, ports.layout())));
         if (request.getExecute()) {
             new RecoveryOrder(request.getAcceptDataLoss(), this).run(plans);
@@ -108,18 +127,26 @@ final class RecoveryRun implements RecoveryOrder.Steps {
 
     private List<RebuildPlan> plans(List<Integer> segments) {
         Map<String, InspectReply> replies = survey.inspect(segments, false);
-        List<List<String>> seats = ports.layout().current().seats();
         List<RebuildPlan> plans = new ArrayList<>();
         for (int segment : segments) {
-            plans.add(orphans.checked(RebuildPlan.of(
-                    segment,
-                    seats.get(segment),
-                    survey.copies(segment, replies),
-                    request.getSource(),
-                    survey.lastNumber(segment, replies),
-                    ports.incarnations().of(segment))));
+            List<CopyFound> copies = survey.copies(segment, replies);
+            RebuildPlan plan = plan(segment, copies, replies);
+            if (plan.verdict() != RebuildPlan.Verdict.HEALTHY) {
+                plan = plan(segment, survey.withLogs(segment, copies), replies).replayedOn(ports.selfId());
+            }
+            plans.add(orphans.checked(plan));
         }
         return plans;
+    }
+
+    private RebuildPlan plan(int segment, List<CopyFound> copies, Map<String, InspectReply> replies) {
+        return RebuildPlan.of(
+                segment,
+                ports.layout().current().seats().get(segment),
+                copies,
+                request.getSource(),
+                survey.lastNumber(segment, replies),
+                ports.incarnations().of(segment));
     }
 
     /* --------------- one segment --------------- */
@@ -128,9 +155,17 @@ final class RecoveryRun implements RecoveryOrder.Steps {
     public void rebuild(RebuildPlan plan) throws IOException, InterruptedException {
         CopyFound source = Objects.requireNonNull(plan.source());
         say(plan.segment(), "looking for allocations that only other copies have");
-        Map<OrphanSearch.Found, CopyFound> found = plan.segment() == META ? Map.of() : orphans.of(plan);
+        Map<OrphanSearch.Found, CopyFound> found = plan.segment() == META ? new HashMap<>() : orphans.of(plan);
         Incarnation next =
                 plan.incarnation(random.nextLong(), ports.incarnations().number(META));
+        TailPlan tailPlan = plan.tails();
+        if (tailPlan.replayed() != null
+                || (plan.segment() != META && !tailPlan.conflicting().isEmpty())) {
+            next = replayTails(plan, next, found);
+            if (next == null) {
+                return;
+            }
+        }
         Begun group = new Begun(next, source, plan.losses(), found);
         if (plan.segment() != META) {
             group.report(ports).begun(survey::share);
@@ -140,6 +175,54 @@ final class RecoveryRun implements RecoveryOrder.Steps {
         say(plan.segment(), "waiting for the new group");
         awaitBegun(next);
         begun.put(plan.segment(), group);
+    }
+
+    /**
+     * Replays the log tails in a scratch copy and stages the result. No replica changes before the decision.
+     *
+     * @param planned the incarnation as it would be without a replay; the replayed rows take its number
+     * @param found receives the allocations of conflicting tails
+     * @return the incarnation to decide on; null if the old Raft group regained its quorum meanwhile
+     */
+    private @Nullable Incarnation replayTails(
+            RebuildPlan plan, Incarnation planned, Map<OrphanSearch.Found, CopyFound> found)
+            throws IOException, InterruptedException {
+        int segment = plan.segment();
+        TailPlan.Tail tail = plan.tails().replayed();
+        try (ScratchCopy copy = tails.copySource(plan)) {
+            if (tail != null) {
+                say(
+                        segment,
+                        "replaying entries " + tail.firstIndex() + " to "
+                                + tail.log().lastIndex() + " of the log of "
+                                + tail.node().name());
+                if (!tails.replay(copy, tail)) {
+                    acceptShortReplay(segment, tail.log().indexAfter(copy.position()));
+                }
+            }
+            if (segment != META) {
+                found.putAll(tails.conflicts(plan, copy.rows()));
+            }
+            Position parent = tail == null ? null : copy.fork(planned.number(), random.nextLong());
+            if (look(segment).verdict() == RebuildPlan.Verdict.HEALTHY) {
+                return null;
+            }
+            if (parent == null) {
+                return planned;
+            }
+            new StagedCopies(ports.files()).stage(copy);
+            return new Incarnation(segment, planned.number() + 1, planned.nonce(), parent, planned.members(), true);
+        }
+    }
+
+    private void acceptShortReplay(int segment, long index) {
+        String loss = "entry " + index + " breaks an invariant, so it and all later entries are dropped";
+        if (!request.getAcceptDataLoss()) {
+            throw Problem.field(
+                            "accept_data_loss", "segment %d: %s. To accept that, add --accept-data-loss", segment, loss)
+                    .exception();
+        }
+        say(segment, loss);
     }
 
     private void say(int segment, String message) {
@@ -264,11 +347,29 @@ final class RecoveryRun implements RecoveryOrder.Steps {
     }
 
     /** The catalogue hears of the pools that segments know, and which numbers were given. */
-    private void settlePools() throws InterruptedException {
-        Map<String, InspectReply> replies = survey.inspect(List.of(), true);
-        for (PoolsPage page : KnownPools.of(replies.values(), random.nextLong())) {
+    private void settlePools() throws IOException, InterruptedException {
+        List<InspectReply> replies =
+                new ArrayList<>(survey.inspect(List.of(), true).values());
+        replies.add(poolsInTails());
+        for (PoolsPage page : KnownPools.of(replies, random.nextLong())) {
             submit(META, page, random.nextLong());
         }
+    }
+
+    /** The pools as the lost segments will know them after their replay, where that can differ from their rows. */
+    private InspectReply poolsInTails() throws IOException, InterruptedException {
+        InspectReply.Builder pools = InspectReply.newBuilder();
+        for (RebuildPlan plan :
+                plans(ports.layout().current().segments().boxed().toList())) {
+            TailPlan.Tail tail = plan.tails().replayed();
+            if (tail != null && tail.log().lastPoolChange() >= tail.firstIndex()) {
+                try (ScratchCopy copy = tails.copySource(plan)) {
+                    tails.replay(copy, tail);
+                    Inspection.addPools(copy.rows(), pools);
+                }
+            }
+        }
+        return pools.build();
     }
 
     private Outcome.Accepted submit(int segment, Command command, long commandId) throws InterruptedException {

@@ -2,14 +2,19 @@ package io.nexus.api.recovery;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.nexus.api.consensus.LogEntry;
+import io.nexus.api.error.Problem;
 import io.nexus.api.feed.CopyRows;
 import io.nexus.api.v1.AgreeMetaReply;
 import io.nexus.api.v1.AgreeMetaRequest;
+import io.nexus.api.v1.DescribeLogsRequest;
 import io.nexus.api.v1.FoundPage;
 import io.nexus.api.v1.InspectReply;
 import io.nexus.api.v1.InspectRequest;
 import io.nexus.api.v1.InspectedCopy;
+import io.nexus.api.v1.ReadLogRequest;
 import io.nexus.api.v1.RecoveryPeerServiceGrpc;
 import io.nexus.api.v1.TellFoundRequest;
 import io.nexus.crdt.Branches;
@@ -17,6 +22,7 @@ import io.nexus.crdt.PositionCodec;
 import io.nexus.statemachine.codec.IncarnationCodec;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.BranchesRow;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,17 +35,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Asks every node of the roster, this one included. For one thread, which blocks. */
-final class Survey implements Orphans.Nodes {
+final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     private static final long ANSWER_SECONDS = 5;
+    /** A node reads a whole log to describe it. */
+    private static final long LOG_SECONDS = 120;
     /** All pools of a full catalogue; other answers of peers are smaller by far. */
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
     private final RecoveryPorts ports;
     private final Inspection own;
+    private final NodeLogs ownLogs;
 
     Survey(RecoveryPorts ports) {
         this.ports = ports;
         this.own = new Inspection(ports);
+        this.ownLogs = new NodeLogs(ports.raftDirectory(), ports.files());
     }
 
     List<NodeEntry> roster() {
@@ -112,6 +122,82 @@ final class Survey implements Orphans.Nodes {
     public CopyRows open(CopyFound copy, int segment) throws IOException {
         return CopyRows.open(
                 copy.nodeId(), segment, ports.layout().current().clusterId(), ports.peers(), ports.store());
+    }
+
+    /** The copies with their logs. A node that answered the survey must answer this too, or its log would be dropped. */
+    List<CopyFound> withLogs(int segment, List<CopyFound> copies) {
+        List<CopyFound> described = new ArrayList<>();
+        for (CopyFound copy : copies) {
+            try {
+                List<LogSummary> logs = copy.reachable() ? logs(copy, segment) : null;
+                described.add(
+                        logs == null
+                                ? copy
+                                : copy.withLogs(logs, ports.genesis().apply(segment)));
+            } catch (IOException | StatusRuntimeException e) {
+                throw Problem.of(
+                                Reason.OWNER_UNREACHABLE,
+                                "cannot read the log of segment %d on %s: %s. Repeat the command, or stop that node to recover without it",
+                                segment,
+                                copy.name(),
+                                String.valueOf(e.getMessage()))
+                        .exception();
+            }
+        }
+        return described;
+    }
+
+    /** Null if the node's version cannot send its logs. */
+    private @Nullable List<LogSummary> logs(CopyFound copy, int segment) throws IOException {
+        if (copy.nodeId().equals(ports.selfId())) {
+            return ownLogs.summaries(segment);
+        }
+        try {
+            return logStub(copy)
+                    .describeLogs(DescribeLogsRequest.newBuilder()
+                            .setClusterId(ports.layout().current().clusterId())
+                            .setSegment(segment)
+                            .build())
+                    .getLogsList()
+                    .stream()
+                    .map(LogSummary::of)
+                    .toList();
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public LogReader log(CopyFound copy, int segment, int incarnation) {
+        if (copy.nodeId().equals(ports.selfId())) {
+            return ownLogs.reader(segment, incarnation);
+        }
+        ReadLogRequest.Builder request = ReadLogRequest.newBuilder()
+                .setClusterId(ports.layout().current().clusterId())
+                .setSegment(segment)
+                .setIncarnation(incarnation);
+        return from -> {
+            try {
+                return logStub(copy).readLog(request.setFromIndex(from).build()).getEntriesList().stream()
+                        .map(entry -> new LogEntry(entry.getTerm(), entry.getIndex(), entry.getBatch()))
+                        .toList();
+            } catch (StatusRuntimeException e) {
+                throw new IOException("cannot read the log of " + copy.name() + ": " + e.getMessage(), e);
+            }
+        };
+    }
+
+    private RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub logStub(CopyFound copy) throws IOException {
+        Channel channel = ports.peers().bulk(copy.nodeId());
+        if (channel == null) {
+            throw new IOException(copy.name() + " left the cluster");
+        }
+        return RecoveryPeerServiceGrpc.newBlockingStub(channel)
+                .withMaxInboundMessageSize(ANSWER_BYTES_MAX)
+                .withDeadlineAfter(LOG_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -193,7 +279,11 @@ final class Survey implements Orphans.Nodes {
                 copy.getReady(),
                 copy.getLogEnd(),
                 copy.getHeard(),
-                copy.getUnsettled());
+                copy.getUnsettled(),
+                copy.getFindingsList().stream()
+                        .map(kept -> new Unsettled.Rebuilt(copy.getSegment(), kept.getIncarnation(), kept.getNonce()))
+                        .toList(),
+                null);
     }
 
     /** The largest incarnation of the segment that was decided or agreed on, as far as any node that answers knows. */

@@ -36,6 +36,9 @@ final class Unsettled {
     private static final int LINES_IN_PAGE = 2_000;
     private static final Pattern PAGE = Pattern.compile("-found(?:-(\\d+)-of-(\\d+))?\\.jsonl$");
 
+    private static final Pattern NAME =
+            Pattern.compile("segment-(\\d+)-incarnation-(\\d+)-(\\p{XDigit}{16})-found.*\\.jsonl");
+
     private Unsettled() {}
 
     /** True if the segment was rebuilt, as far as this node knows, and waits for what others held. */
@@ -119,6 +122,21 @@ final class Unsettled {
         String name = new Rebuilt(page.getSegment(), page.getIncarnation(), page.getNonce()).fileName()
                 + (page.getPages() == 1 ? "" : "-" + page.getPage() + "-of-" + page.getPages()) + ".jsonl";
         files.write(name, page.getLines().toByteArray());
+    }
+
+    /** The recoveries of a segment of which this node has pages. */
+    static List<Rebuilt> kept(RecoveryFiles files, int segment) {
+        try {
+            return Directories.list(files.directory()).stream()
+                    .map(file -> NAME.matcher(file.getFileName().toString()))
+                    .filter(name -> name.matches() && Integer.parseInt(name.group(1)) == segment)
+                    .map(name -> new Rebuilt(
+                            segment, Integer.parseInt(name.group(2)), HexFormat.fromHexDigitsToLong(name.group(3))))
+                    .distinct()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + files.directory(), e);
+        }
     }
 
     /** One page as it is kept here; with 0 pages if it is not. */

@@ -3,6 +3,7 @@ package io.nexus.cli.command;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.nexus.api.v1.ClusterServiceGrpc;
+import io.nexus.api.v1.LogTail;
 import io.nexus.api.v1.RecoverEvent;
 import io.nexus.api.v1.RecoverRequest;
 import io.nexus.api.v1.RecoveredAddress;
@@ -161,6 +162,11 @@ final class SegmentCommand {
             if (survey.getMembersCount() > 0) {
                 server.print("  would go on from " + survey.getSource() + " on "
                         + String.join(", ", survey.getMembersList()));
+            }
+            for (LogTail tail : survey.getTailsList()) {
+                server.print((tail.getConflicting() ? "  would adopt the allocations in conflicting" : "  would replay")
+                        + " entries " + tail.getFirstIndex() + " to " + tail.getLastIndex() + " of the log of "
+                        + tail.getName());
             }
             survey.getLossesList().forEach(loss -> server.print("  may be missing: " + loss));
         }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Adoption {
     /** What an owner without a deadline may use for so long without anybody noticing. */
-    private static final long REST_MILLIS_MAX = 365L * 24 * 3600 * 1000;
+    static final long REST_MILLIS_MAX = 365L * 24 * 3600 * 1000;
 
     /** Somebody may have something in what would be reserved, given up or ended, and it would be entered later. */
     private static final Set<Class<? extends Command>> UNSAFE =

@@ -173,6 +173,23 @@ public final class SegmentEngine implements Engine {
         }
     }
 
+    /**
+     * Keeps the addresses of these leases from other subscribers. Recovery calls this on its private copy of the rows;
+     * no log entry does. The caller commits the updates as it does those of {@link #apply}.
+     */
+    public List<RowUpdate> hold(List<LeaseHold> leases, int incarnation, long seq) {
+        Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
+        try (StepDraft draft = new StepDraft(stored, expiry, clockMillis, incarnation, seq)) {
+            for (LeaseHold lease : leases) {
+                PoolState pool = pools.get(lease.instance());
+                if (pool != null) {
+                    lease.apply(draft, pool);
+                }
+            }
+            return draft.updates();
+        }
+    }
+
     @Override
     public List<Command> due(long nowMillis, int limit) {
         List<Command> due = new ArrayList<>(expiry.due(nowMillis, limit));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * are those of an older one, whose term and index say nothing about this log. Only a copy that is exactly where the
  * incarnation begins can make that entry its next step; any other has to be pulled from a node that did.
  */
-final class LogApplier {
+public final class LogApplier {
     private final SegmentStore store;
     private final Position genesis;
     private final int incarnation;
@@ -42,7 +42,7 @@ final class LogApplier {
      * @param genesis position of the stream before its first entry, the same on all members
      * @param incarnation of the stream that the log belongs to
      */
-    LogApplier(SegmentStore store, Position genesis, int incarnation, Engine engine, StepListener steps) {
+    public LogApplier(SegmentStore store, Position genesis, int incarnation, Engine engine, StepListener steps) {
         Invariant.check(genesis.stream() == store.segment(), "%s for segment %s", genesis, store.segment());
         this.store = store;
         this.genesis = genesis;
@@ -86,7 +86,7 @@ final class LogApplier {
     }
 
     /** Null, and nothing happened, if the rows have to be pulled, from a node that is at this index or past it. */
-    BatchMessage.@Nullable Result apply(long term, long index, Batch batch) {
+    public BatchMessage.@Nullable Result apply(long term, long index, Batch batch) {
         long began = System.nanoTime();
         ensureLoaded();
         List<Outcome> outcomes = begun() ? decide(term, index, batch) : begin(term, index, batch);
@@ -162,7 +162,7 @@ final class LogApplier {
     }
 
     /** An entry that is none of the engine's. */
-    void skip(long term, long index) {
+    public void skip(long term, long index) {
         if (begun()) {
             advance(term, index, position().clockMillis());
         }

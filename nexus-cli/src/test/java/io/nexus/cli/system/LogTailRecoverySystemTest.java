@@ -1,0 +1,198 @@
+package io.nexus.cli.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.ReadAt;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.cli.demo.DemoCluster;
+import io.nexus.cli.demo.NodeProcess;
+import io.nexus.cli.system.lab.Operator;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Kills all three nodes and recovers on one. The released build writes the data directories, because it has no WAL: a
+ * kill leaves everything since its last flush in the Raft log only.
+ */
+class LogTailRecoverySystemTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Map<String, String> SETTINGS = Map.of("NEXUS_SEGMENTS", "2");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path dir;
+
+    private final Path launcher = Path.of(System.getProperty("nexus.launcher"));
+    /** Subscriber to address. */
+    private final Map<String, String> acknowledged = new HashMap<>();
+
+    private DemoCluster released;
+    private DemoCluster current;
+    private NodeProcess survivor;
+    private Operator cli;
+
+    @BeforeEach
+    void startReleasedBuild() throws IOException {
+        int basePort = FreePorts.base();
+        released = new DemoCluster(
+                3, dir, basePort, Path.of(System.getProperty("nexus.release"), "bin", "nexus"), SETTINGS);
+        current = new DemoCluster(3, dir, basePort, launcher, SETTINGS);
+        survivor = current.node("n1");
+        cli = new Operator(List.of(launcher.toString()), Map.of("NEXUS_SERVER", survivor.grpcAddress()));
+        released.start();
+        released.awaitReady(TIMEOUT, text -> {});
+    }
+
+    @AfterEach
+    void killAll() {
+        released.nodes().forEach(NodeProcess::kill);
+        current.nodes().forEach(NodeProcess::kill);
+    }
+
+    @Test
+    void survivorWithOldRows_keepsItsWholeLog_andALateNodeAddsItsOwn() {
+        String reused;
+        try (NexusClient client = client(released.servers())) {
+            createPool(client, "p", "10.0.0.0/24");
+            reused = allocate(client, "p", "first", "");
+            assertThat(released.node("n1").stop()).isTrue();
+            released.node("n1").start();
+            released.awaitReady(released.node("n1"), TIMEOUT);
+
+            client.release(ReleaseRequest.newBuilder()
+                            .setPoolId("p")
+                            .setSubscriberId("first")
+                            .build())
+                    .join();
+            acknowledged.put("second", allocate(client, "p", "second", reused));
+            createPool(client, "q", "10.1.0.0/24");
+            allocateMany(client, "p", "s", 30, acknowledged);
+            allocateMany(client, "q", "t", 3, acknowledged);
+            awaitOn(survivor, acknowledged);
+        }
+        released.node("n1").kill();
+        Map<String, String> missed = new HashMap<>();
+        try (NexusClient client = client(released.servers().subList(1, 3))) {
+            allocateMany(client, "q", "missed", 5, missed);
+            awaitOn(current.node("n2"), missed);
+        }
+        killAll();
+
+        startSurvivorAndPreview();
+        assertThat(lookups(survivor, acknowledged))
+                .as("entries of unknown outcome are not served")
+                .isEmpty();
+        execute();
+        assertThat(lookups(survivor, Map.of("first", reused))).isEmpty();
+        assertAllKeptAndNotReused();
+
+        current.node("n2").start();
+        awaitOn(survivor, missed);
+    }
+
+    @Test
+    void survivorWithoutRows_recoversFromItsLogAlone() {
+        try (NexusClient client = client(released.servers())) {
+            createPool(client, "p", "10.0.0.0/24");
+            allocateMany(client, "p", "s", 30, acknowledged);
+            awaitOn(survivor, acknowledged);
+        }
+        killAll();
+
+        startSurvivorAndPreview();
+        execute();
+        assertAllKeptAndNotReused();
+
+        survivor.kill();
+        survivor.start();
+        awaitOn(survivor, acknowledged);
+        assertThat(cli.type("verify").text()).contains("no violations");
+    }
+
+    private void startSurvivorAndPreview() {
+        survivor.start();
+        String preview = Awaitility.await("the survivor answers")
+                .atMost(TIMEOUT)
+                .until(() -> cli.type("segment", "recover").text(), text -> text.contains("meta group:"));
+        assertThat(preview)
+                .contains("would replay entries", "Nothing was changed")
+                .doesNotContain("HOPELESS");
+    }
+
+    private void execute() {
+        Operator.Typed result = cli.type("segment", "recover", "--execute", "--accept-data-loss");
+        assertThat(result.exit()).as(result.text()).isZero();
+    }
+
+    private void assertAllKeptAndNotReused() {
+        assertThat(lookups(survivor, acknowledged)).isEqualTo(acknowledged);
+        try (NexusClient client = client(List.of(survivor.grpcAddress()))) {
+            allocateMany(client, "p", "new", 10, acknowledged);
+        }
+        assertThat(acknowledged.values()).doesNotHaveDuplicates();
+    }
+
+    private static NexusClient client(List<String> servers) {
+        return new NexusClient(servers, Duration.ofSeconds(30));
+    }
+
+    private static void createPool(NexusClient client, String id, String cidr) {
+        client.createPool(CreatePoolRequest.newBuilder()
+                        .setSpec(PoolSpec.newBuilder().setId(id).setCidr(cidr))
+                        .build())
+                .join();
+    }
+
+    private static String allocate(NexusClient client, String pool, String subscriber, String ip) {
+        return client.allocate(AllocateRequest.newBuilder()
+                        .setPoolId(pool)
+                        .setSubscriberId(subscriber)
+                        .setIp(ip)
+                        .build())
+                .join()
+                .getIp();
+    }
+
+    private static void allocateMany(
+            NexusClient client, String pool, String prefix, int count, Map<String, String> into) {
+        for (int i = 0; i < count; i++) {
+            into.put(prefix + i, allocate(client, pool, prefix + i, ""));
+        }
+    }
+
+    private static void awaitOn(NodeProcess node, Map<String, String> expected) {
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(lookups(node, expected)).isEqualTo(expected));
+    }
+
+    /** The addresses that the node returns for these subscribers. Without a leader, a miss is an error. */
+    private static Map<String, String> lookups(NodeProcess node, Map<String, String> subscribers) {
+        Map<String, String> found = new ConcurrentHashMap<>();
+        try (NexusClient client = new NexusClient(List.of(node.grpcAddress()), Duration.ofSeconds(3))) {
+            subscribers.keySet().stream()
+                    .map(subscriber -> client.lookupBySubscriber(subscriber, ReadAt.LOCAL)
+                            .thenAccept(response ->
+                                    response.getAllocationsList().forEach(each -> found.put(subscriber, each.getIp())))
+                            .exceptionally(failure -> null))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        return found;
+    }
+}
