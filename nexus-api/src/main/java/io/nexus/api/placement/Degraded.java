@@ -114,11 +114,14 @@ public record Degraded(List<Integer> segments, List<String> sentences) {
     }
 
     private static String stopped(Sight sight, List<Integer> segments) {
-        Stream<String> away = segments.stream()
-                .flatMap(segment -> sight.seats(segment).stream().filter(node -> !sight.serves(node, segment)));
-        return "as far as this node sees, segments " + segments + META
-                + " have no majority: it is cut off, or these are"
-                + " down: " + names(sight, away)
+        Map<Boolean, List<String>> byUp = segments.stream()
+                .flatMap(segment -> sight.seats(segment).stream().filter(node -> !sight.serves(node, segment)))
+                .collect(Collectors.partitioningBy(node -> sight.node(node).up()));
+        String down = names(sight, byUp.getOrDefault(false, List.of()).stream());
+        String unready = names(sight, byUp.getOrDefault(true, List.of()).stream());
+        return "as far as this node sees, segments " + segments + META + " have no majority"
+                + (down.isEmpty() ? "" : ": it is cut off, or these are down: " + down)
+                + (unready.isEmpty() ? "" : ". Running, but without a usable replica of some of them: " + unready)
                 + ". Bring back what is missing; only if it is gone for good: nexus segment recover";
     }
 

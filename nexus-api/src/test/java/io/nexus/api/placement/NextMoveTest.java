@@ -88,6 +88,18 @@ final class NextMoveTest {
     }
 
     @Test
+    void lostMajority_doesNotCallARunningNodeDown() {
+        silent("b", 1_000);
+        silent("c", 1_000);
+        nodes.put("a", new NodeSight(State.UP, 0, Set.of(0, 1), Map.of()));
+        members.clear();
+        assertThat(degraded().sentences())
+                .singleElement()
+                .asString()
+                .contains("these are down: b, c.", "without a usable replica of some of them: a.");
+    }
+
+    @Test
     void lostMajority_isTold_alsoWhereASeatIsOnItsWay() {
         silent("b", 1_000);
         silent("c", 1_000);
