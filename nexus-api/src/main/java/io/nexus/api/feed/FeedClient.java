@@ -16,7 +16,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +24,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node's copies of the segments that it does not host: follows one upstream in each stream, applies what
- * comes on one writer thread, flushes now and then, because nobody else flushes for a stream that has no log here.
+ * comes on one writer thread. The store's write-ahead log makes these writes durable.
  */
 public final class FeedClient implements Copies, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeedClient.class);
     private static final long TICK_MILLIS = 250;
-    private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long FLUSH_BYTES = 16L << 20;
     private static final int FETCHES_AT_ONCE = 2;
     private static final long CLOSE_SECONDS = 10;
 
@@ -40,13 +37,9 @@ public final class FeedClient implements Copies, AutoCloseable {
     /** Streams that this node has had to do with: the others are new in the cluster. Writer thread only. */
     private final BitSet known = new BitSet();
 
-    private final LongAdder unflushed = new LongAdder();
     private final FollowContext context;
     private @Nullable ScheduledExecutorService writer;
-    private @Nullable ExecutorService flusher;
     private @Nullable ExecutorService repairer;
-    private long flushedNanos = System.nanoTime();
-    private volatile boolean flushing;
 
     /**
      * What the client works with.
@@ -79,8 +72,7 @@ public final class FeedClient implements Copies, AutoCloseable {
                 ports.metrics,
                 this::write,
                 this::repair,
-                new FollowContext.FetchLimit(FETCHES_AT_ONCE),
-                unflushed);
+                new FollowContext.FetchLimit(FETCHES_AT_ONCE));
     }
 
     /** Starts the writer thread; follows nothing yet but lone segments, which it finds by itself whenever one is made. */
@@ -90,7 +82,6 @@ public final class FeedClient implements Copies, AutoCloseable {
         }
         writer = Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "feed-apply"));
         repairer = Executors.newSingleThreadExecutor(task -> new Thread(task, "feed-repair"));
-        flusher = Executors.newSingleThreadExecutor(task -> new Thread(task, "feed-flush"));
         ScheduledFuture<?> unused =
                 writer.scheduleWithFixedDelay(guarded(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -177,9 +168,8 @@ public final class FeedClient implements Copies, AutoCloseable {
     @Override
     public synchronized void close() {
         ScheduledExecutorService writing = writer;
-        ExecutorService flushes = flusher;
         ExecutorService repairs = repairer;
-        if (writing == null || flushes == null || repairs == null || writing.isShutdown()) {
+        if (writing == null || repairs == null || writing.isShutdown()) {
             return;
         }
         CompletableFuture<Void> unused = onWriter(() -> {
@@ -188,29 +178,15 @@ public final class FeedClient implements Copies, AutoCloseable {
             context.tails().close();
         });
         writing.shutdown(); // after what is queued
-        flushes.shutdown();
         repairs.shutdownNow(); // they hold snapshots
         awaitEnd(repairs);
         awaitEnd(writing);
-        awaitEnd(flushes);
     }
 
     private void tick() {
         followNew();
         long now = System.nanoTime();
         followed.values().forEach(stream -> stream.tick(now));
-        long bytes = unflushed.sum();
-        ExecutorService flushes = flusher;
-        boolean due = bytes >= FLUSH_BYTES || (bytes > 0 && now - flushedNanos >= FLUSH_NANOS);
-        if (due && !flushing && flushes != null) {
-            flushing = true;
-            flushedNanos = now;
-            unflushed.reset();
-            flushes.execute(guarded(() -> {
-                ports.store.flush();
-                flushing = false;
-            }));
-        }
     }
 
     private void batch(String peer, TailBatch batch) {

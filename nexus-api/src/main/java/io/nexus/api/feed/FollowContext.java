@@ -2,7 +2,6 @@ package io.nexus.api.feed;
 
 import io.nexus.api.cluster.Peers;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
@@ -11,7 +10,6 @@ import java.util.function.Supplier;
  * @param writer the one thread that writes followed streams
  * @param repairs one thread that reads rows and waits for other nodes
  * @param fetches segments that may be fetched at the same time
- * @param unflushed bytes written since the last flush
  */
 record FollowContext(
         Peers peers,
@@ -22,8 +20,7 @@ record FollowContext(
         FeedMetrics metrics,
         Executor writer,
         Executor repairs,
-        FetchLimit fetches,
-        LongAdder unflushed) {
+        FetchLimit fetches) {
 
     /** Bounds the bulk transfers to this node. Writer thread only. */
     static final class FetchLimit {

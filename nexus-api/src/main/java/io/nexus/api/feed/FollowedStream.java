@@ -289,7 +289,6 @@ final class FollowedStream implements SegmentFetch.Events, SegmentRepair.Events 
             return false;
         }
         picker.succeeded();
-        node.unflushed().add(StepCodec.size(step));
         node.listener().onStep(step);
         return true;
     }

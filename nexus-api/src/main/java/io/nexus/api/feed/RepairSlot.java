@@ -3,7 +3,6 @@ package io.nexus.api.feed;
 import io.grpc.Channel;
 import io.nexus.api.peer.v1.RepairRequest;
 import io.nexus.crdt.Effect;
-import io.nexus.crdt.RowCodec;
 import io.nexus.statemachine.storage.DigestMismatch;
 import io.nexus.statemachine.storage.Recount;
 import io.nexus.statemachine.storage.SegmentStore;
@@ -69,7 +68,6 @@ final class RepairSlot {
             LOG.atWarn().addKeyValue("stream", stream).setCause(e).log("corrections refused by the store");
             return false;
         }
-        node.unflushed().add(RowCodec.size(correct.changes()));
         node.metrics().repaired(correct.changes().size());
         LOG.atInfo()
                 .addKeyValue("stream", stream)
