@@ -329,6 +329,22 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         configurationTerm = term;
+        boolean soleVoter = configuration.getPeersCount() == 1 && configuration.getOldPeersCount() == 0;
+        if (!soleVoter && replacesAppliedEntry(term, index)) {
+            failed(new IOException("entry " + index + " of term " + term + " replaces an entry that segment " + segment
+                    + " has applied, up to " + applier.position() + ": a disk has lost part of a synced Raft log."
+                    + " This replica cannot follow its group; replace the node"));
+        }
+    }
+
+    /**
+     * Every term begins with a configuration entry, and terms never decrease along a log. So a newer term at an index
+     * that the store covers means that a committed entry was lost, and skipping the new entry would let the replicas
+     * diverge. A sole voter may skip it: its store is the only authority.
+     */
+    private boolean replacesAppliedEntry(long term, long index) {
+        Position applied = applier.position();
+        return applier.begun() && index <= applied.index() && term > applied.term();
     }
 
     /** Comes on the updater thread, for the first entry of this leader's term, before it is handed over. */
