@@ -12,6 +12,7 @@ import java.util.Set;
  * @param layer faults of different layers can be had together
  * @param needs what the machine must be able to do
  * @param nodesMin of fewer nodes it is no fault of its own
+ * @param nodesMax its checks do not hold for more nodes
  * @param holdMillis it lasts between so long and twice as long
  * @param resume allocation goes on within this time after the injection; for those that last, while they last
  */
@@ -21,10 +22,25 @@ record Fault(
         Reach reach,
         Set<Ability> needs,
         int nodesMin,
+        int nodesMax,
         int holdMillis,
         Duration resume,
         Act inject,
         Act heal) {
+    /** A fault for clusters of any size from {@code nodesMin} on. */
+    Fault(
+            String name,
+            Layer layer,
+            Reach reach,
+            Set<Ability> needs,
+            int nodesMin,
+            int holdMillis,
+            Duration resume,
+            Act inject,
+            Act heal) {
+        this(name, layer, reach, needs, nodesMin, Integer.MAX_VALUE, holdMillis, resume, inject, heal);
+    }
+
     enum Layer {
         /** Always the first of two: the other one comes while seats move. */
         MEMBERSHIP,
@@ -50,6 +66,6 @@ record Fault(
     }
 
     boolean possibleOn(Machine machine, int nodes) {
-        return needs.stream().allMatch(machine::can) && nodes >= nodesMin;
+        return needs.stream().allMatch(machine::can) && nodes >= nodesMin && nodes <= nodesMax;
     }
 }

@@ -88,6 +88,7 @@ class NemesisSystemTest {
         all.addAll(ProcessFaults.all());
         all.addAll(NetworkFaults.all());
         all.addAll(DiskFaults.all());
+        all.addAll(MinorityFaults.all());
         all.addAll(ClockFaults.all());
         all.addAll(MembershipFaults.all());
         return all;

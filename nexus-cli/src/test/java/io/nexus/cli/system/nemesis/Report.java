@@ -46,6 +46,10 @@ final class Report {
     }
 
     void leftOut(Fault fault, Lab lab) {
+        if (lab.size() > fault.nodesMax()) {
+            leftOut(fault, "needs at most " + fault.nodesMax() + " nodes");
+            return;
+        }
         leftOut(fault, lab.size() < fault.nodesMin() ? "needs " + fault.nodesMin() + " nodes" : "the machine cannot");
     }
 
