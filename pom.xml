@@ -64,6 +64,7 @@
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <assembly-plugin.version>3.7.1</assembly-plugin.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
+    <properties-plugin.version>1.2.1</properties-plugin.version>
 
     <lint.args>-Xlint:all,-processing,-serial,-options,-classfile</lint.args>
     <ratislab.excluded>**/ratislab/*</ratislab.excluded>
@@ -214,13 +215,45 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.*|.*/src/(test|jmh)/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.nexus -XepOpt:NullAway:UnannotatedSubPackages=io.nexus.api.v1,io.nexus.api.peer.v1</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
                 <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.nexus -XepOpt:NullAway:UnannotatedSubPackages=io.nexus.api.v1,io.nexus.api.peer.v1</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.*|.*/(${unlinted.tests})\.java -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>${properties-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>unlinted-tests</id>
+                <phase>initialize</phase>
+                <goals><goal>read-project-properties</goal></goals>
+                <configuration>
+                  <files><file>${maven.multiModuleProjectDirectory}/.mvn/unlinted-tests.properties</file></files>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
