@@ -23,6 +23,7 @@
 
     <!-- The release that the compatibility checks compare against, and where scripts/build-release puts its build. -->
     <release.commit>526263c2</release.commit>
+    <release.version>0.1.0</release.version>
     <nexus.release>${maven.multiModuleProjectDirectory}/.nexus/release/${release.commit}</nexus.release>
 
     <!-- runtime -->
@@ -65,6 +66,7 @@
     <assembly-plugin.version>3.7.1</assembly-plugin.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <properties-plugin.version>1.2.1</properties-plugin.version>
+    <japicmp.version>0.23.1</japicmp.version>
 
     <lint.args>-Xlint:all,-processing,-serial,-options,-classfile</lint.args>
     <ratislab.excluded>**/ratislab/*</ratislab.excluded>
@@ -261,6 +263,91 @@
     <!-- The inner loop: mvn -Pfast ... ; no format check, no ErrorProne. -->
     <profile>
       <id>fast</id>
+    </profile>
+    <!-- Compares the stable Java API in the jars of the last `mvn package` with the release. .ci/compat runs it. -->
+    <profile>
+      <id>compat</id>
+      <!-- japicmp needs the supertypes of the compared classes. -->
+      <dependencies>
+        <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
+        <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
+        <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
+        <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server-api</artifactId></dependency>
+        <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>${japicmp.version}</version>
+            <inherited>false</inherited>
+            <configuration>
+              <oldVersions>
+                <configurationFile><path>${nexus.release}/lib/nexus-crdt-${release.version}.jar</path></configurationFile>
+                <configurationFile><path>${nexus.release}/lib/nexus-statemachine-${release.version}.jar</path></configurationFile>
+                <configurationFile><path>${nexus.release}/lib/nexus-api-${release.version}.jar</path></configurationFile>
+              </oldVersions>
+              <newVersions>
+                <configurationFile><path>nexus-cli/target/nexus/lib/nexus-crdt-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>nexus-cli/target/nexus/lib/nexus-statemachine-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>nexus-cli/target/nexus/lib/nexus-api-${project.version}.jar</path></configurationFile>
+              </newVersions>
+              <!-- Supertypes in the internal packages, which the includes below leave out. -->
+              <dependencies>
+                <dependency><systemPath>${nexus.release}/lib/nexus-api-${release.version}.jar</systemPath></dependency>
+                <dependency><systemPath>nexus-cli/target/nexus/lib/nexus-api-${project.version}.jar</systemPath></dependency>
+              </dependencies>
+              <parameter>
+                <skipPomModules>false</skipPomModules>
+                <accessModifier>protected</accessModifier>
+                <includeExclusively>true</includeExclusively>
+                <onlyModified>true</onlyModified>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <overrideCompatibilityChangeParameters>
+                  <overrideCompatibilityChangeParameter><compatibilityChange>METHOD_NEW_DEFAULT</compatibilityChange><binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible></overrideCompatibilityChangeParameter>
+                </overrideCompatibilityChangeParameters>
+              </parameter>
+            </configuration>
+            <executions>
+              <execution>
+                <id>libraries</id>
+                <configuration>
+                  <parameter>
+                    <includes>
+                      <include>io.nexus.crdt</include>
+                      <include>io.nexus.crdt.*</include>
+                      <include>io.nexus.statemachine.*</include>
+                      <include>io.nexus.api.client</include>
+                      <include>io.nexus.api.client.gateway</include>
+                      <include>io.nexus.api.client.watch.WatchFeed</include>
+                      <include>io.nexus.api.client.watch.WatchListener</include>
+                      <include>io.nexus.api.client.node.NodeStats</include>
+                      <include>io.nexus.api.client.call.CallCounters$Totals</include>
+                      <include>io.nexus.api.config</include>
+                      <include>io.nexus.api.node.NexusNode</include>
+                      <include>io.nexus.api.consensus.FatalHandler</include>
+                    </includes>
+                  </parameter>
+                </configuration>
+              </execution>
+              <execution>
+                <id>generated</id>
+                <configuration>
+                  <parameter>
+                    <includes><include>io.nexus.api.v1</include></includes>
+                    <!-- A new protobuf field adds methods to an OrBuilder interface, which only generated classes implement. -->
+                    <overrideCompatibilityChangeParameters combine.children="append">
+                      <overrideCompatibilityChangeParameter><compatibilityChange>METHOD_ADDED_TO_INTERFACE</compatibilityChange><binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible></overrideCompatibilityChangeParameter>
+                    </overrideCompatibilityChangeParameters>
+                  </parameter>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Also what holds Ratis itself to what Nexus relies on: for another version of it. -->
     <profile>
