@@ -90,6 +90,7 @@ record ImageCheck(DiskMarks marks, OldDisks old, Supplier<Map<Integer, Long>> on
                 + ". It was restored from an old copy, and forgot how it voted and what it had confirmed. If the other"
                 + " nodes serve without it, empty the data directory, with the other nodes in cluster.peers, and the node"
                 + " takes its seats as a new one. Never empty more than one node at a time; if others are refused too,"
-                + " read \"Old copies of disks\" in docs/RECOVERY.md first.");
+                + " read \"Old copies of disks\" in docs/RECOVERY.md first. If the node has moved to another"
+                + " address with a copy of this directory, do not start it here again.");
     }
 }
