@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,8 @@ final class GroupSwitch {
     private final RecoveryPorts ports;
     private final NodeLogs logs;
     private final StagedCopies staged;
+    /** For each segment, the incarnation for which {@link #cleanUp} last ran. */
+    private final Map<Integer, Integer> cleaned = new HashMap<>();
 
     GroupSwitch(RecoveryPorts ports) {
         this.ports = ports;
@@ -112,7 +115,8 @@ final class GroupSwitch {
         SegmentStore rows = ports.store().segment(segment);
         Position durable = rows.flushedPosition();
         try {
-            if (durable != null && durable.incarnation() > 1) {
+            if (durable != null && durable.incarnation() > cleaned.getOrDefault(segment, 1)) {
+                cleaned.put(segment, durable.incarnation());
                 logs.deleteRetiredBefore(segment, durable.incarnation());
                 staged.deleteUpTo(segment, durable.incarnation());
             }

@@ -280,6 +280,22 @@ record RebuildPlan(
         return source == null ? TailPlan.NONE : TailPlan.of(at(source), copies);
     }
 
+    /** A survivor whose version cannot send its log, and would delete entries that no other survivor has; or null. */
+    @Nullable
+    CopyFound outdatedSurvivor() {
+        if (source == null) {
+            return null;
+        }
+        TailPlan.Tail replayed = tails().replayed();
+        int incarnation =
+                replayed == null ? at(source).incarnation() : replayed.log().incarnation();
+        long lastIndex = replayed == null ? at(source).index() : replayed.log().lastIndex();
+        return copies.stream()
+                .filter(copy -> copy.logs() == null && copy.hosted() == incarnation && copy.logEnd() > lastIndex)
+                .findFirst()
+                .orElse(null);
+    }
+
     /** The node that replays a tail has the only copy of the result, so it must be a member of the new Raft group. */
     RebuildPlan replayedOn(String nodeId) {
         if (tails().replayed() == null) {

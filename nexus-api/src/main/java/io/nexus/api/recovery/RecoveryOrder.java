@@ -150,6 +150,15 @@ final class RecoveryOrder {
             throw Problem.of(Reason.NO_LEADER, "segment %d: %s", plan.segment(), plan.reason())
                     .exception();
         }
+        CopyFound outdated = plan.outdatedSurvivor();
+        if (outdated != null) {
+            throw Problem.of(
+                            Reason.UPGRADE_REQUIRED,
+                            "segment %d: only %s has the last log entries, and its version cannot send them. Restart it with this version, then repeat the command",
+                            plan.segment(),
+                            outdated.name())
+                    .exception();
+        }
         if (plan.verdict() == Verdict.LOST && plan.mayLose() && !acceptDataLoss) {
             throw Problem.field(
                             "accept_data_loss",

@@ -121,6 +121,11 @@ class TailPlanTest {
 
         assertThat(plan(node("a", rows(1, 2), common.summary()), released).losses())
                 .anyMatch(loss -> loss.contains("log of b goes on to entry 36") && loss.contains("restart it"));
+        assertThat(plan(node("a", rows(1, 2), common.summary()), released).outdatedSurvivor())
+                .isEqualTo(released);
+        assertThat(plan(node("a", rows(1, 2), commands(common.copy(), 34).summary()), released)
+                        .outdatedSurvivor())
+                .isNull();
     }
 
     @Test

@@ -11,14 +11,19 @@ import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.cli.demo.DemoCluster;
 import io.nexus.cli.demo.NodeProcess;
 import io.nexus.cli.system.lab.Operator;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,12 +70,13 @@ class LogTailRecoverySystemTest {
     }
 
     @Test
-    void survivorWithOldRows_keepsItsWholeLog_andALateNodeAddsItsOwn() {
+    void survivorWithOldRows_keepsItsWholeLog_andALateNodeAddsItsOwn() throws IOException {
         String reused;
         try (NexusClient client = client(released.servers())) {
             createPool(client, "p", "10.0.0.0/24");
             reused = allocate(client, "p", "first", "");
             assertThat(released.node("n1").stop()).isTrue();
+            copyTree(metaLog(), dir.resolve("old-meta-log"));
             released.node("n1").start();
             released.awaitReady(released.node("n1"), TIMEOUT);
 
@@ -92,6 +98,10 @@ class LogTailRecoverySystemTest {
             awaitOn(current.node("n2"), missed);
         }
         killAll();
+        // Pool q is now known only to the log of its segment, as if n1 had lagged in the meta group.
+        Path metaLog = metaLog();
+        Files.move(metaLog, dir.resolve("new-meta-log"));
+        Files.move(dir.resolve("old-meta-log"), metaLog);
 
         startSurvivorAndPreview();
         assertThat(lookups(survivor, acknowledged))
@@ -106,32 +116,76 @@ class LogTailRecoverySystemTest {
     }
 
     @Test
-    void survivorWithoutRows_recoversFromItsLogAlone() {
+    void survivorWithoutRows_recoversFromItsLogAlone_despiteCrashesDuringRecovery() throws IOException {
         try (NexusClient client = client(released.servers())) {
             createPool(client, "p", "10.0.0.0/24");
+            cli.succeed("group", "create", "only-in-the-meta-log", "p");
             allocateMany(client, "p", "s", 30, acknowledged);
             awaitOn(survivor, acknowledged);
         }
         killAll();
 
         startSurvivorAndPreview();
+        executeAndCrashAt("meta group: waiting for the new group");
+        executeAndCrashAt("segment 1: waiting for the new group");
         execute();
         assertAllKeptAndNotReused();
 
-        survivor.kill();
-        survivor.start();
-        awaitOn(survivor, acknowledged);
+        assertThat(cli.succeed("group", "list")).contains("only-in-the-meta-log");
         assertThat(cli.type("verify").text()).contains("no violations");
     }
 
-    private void startSurvivorAndPreview() {
+    /** Returns the first dry run that the survivor answers. */
+    private String startSurvivor() {
         survivor.start();
-        String preview = Awaitility.await("the survivor answers")
+        return Awaitility.await("the survivor answers")
                 .atMost(TIMEOUT)
                 .until(() -> cli.type("segment", "recover").text(), text -> text.contains("meta group:"));
-        assertThat(preview)
+    }
+
+    private void startSurvivorAndPreview() {
+        assertThat(startSurvivor())
                 .contains("would replay entries", "Nothing was changed")
                 .doesNotContain("HOPELESS");
+    }
+
+    /** Kills the survivor when the recovery reports this step, and starts it again. */
+    private void executeAndCrashAt(String step) throws IOException {
+        Process command = new ProcessBuilder(
+                        launcher.toString(),
+                        "segment",
+                        "recover",
+                        "--execute",
+                        "--accept-data-loss",
+                        "-s",
+                        survivor.grpcAddress())
+                .redirectErrorStream(true)
+                .start();
+        try (BufferedReader output = command.inputReader(StandardCharsets.UTF_8)) {
+            List<String> seen = new ArrayList<>();
+            boolean reached = output.lines().peek(seen::add).anyMatch(step::equals);
+            survivor.kill();
+            assertThat(reached).as("%s in %s", step, seen).isTrue();
+        } finally {
+            command.destroy();
+        }
+        startSurvivor();
+    }
+
+    private Path metaLog() throws IOException {
+        try (Stream<Path> groups = Files.list(survivor.dir().resolve("data/raft"))) {
+            return groups.filter(group -> group.toString().endsWith("-000000000000"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private static void copyTree(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
     }
 
     private void execute() {
