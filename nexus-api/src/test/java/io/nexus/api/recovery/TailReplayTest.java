@@ -240,6 +240,17 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
         assertThat(files.directory().resolve("scratch")).isEmptyDirectory();
     }
 
+    @Test
+    void entryThatBreaksAnInvariant_endsTheReplayBeforeIt() throws Exception {
+        log.elect(2).append(allocate("bert")).elect(1).append(allocate("carl"));
+        RebuildPlan plan = plan();
+
+        try (ScratchCopy copy = replay.copySource(plan)) {
+            assertThat(replay.replay(copy, plan.tails().replayed())).isFalse();
+            assertThat(copy.fork(2, 1).live()).isEqualTo(2);
+        }
+    }
+
     private void commit(TestRaftLog from) {
         LogApplier applier = new LogApplier(rows, GENESIS, 1, new SegmentEngine(SEGMENT), step -> {});
         for (long i = rows.position() == null ? 0 : rows.position().index() + 1; i <= from.lastIndex(); i++) {
