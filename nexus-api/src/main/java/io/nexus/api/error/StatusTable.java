@@ -128,7 +128,7 @@ public final class StatusTable {
                         reason,
                         Status.Code.DATA_LOSS,
                         500,
-                        "drop the token and read again: its write was lost with the segment's majority");
+                        "drop the token and read again: its write may have been lost with the segment's majority");
             case NODE_STOPPING -> fails(reason, 503, "ask another node; a watch goes on there with its last token");
             case SEGMENT_RECOVERING ->
                 fails(
