@@ -123,6 +123,13 @@ public final class StatusTable {
                         504,
                         true,
                         "repeat the same request with the same request_id, or look it up");
+            // Clients that do not know this reason must not conclude from the status that nothing was changed.
+            case RETRY_EXPIRED ->
+                rejects(
+                        reason,
+                        Status.Code.UNKNOWN,
+                        410,
+                        "read the current state, then send a new request if one is needed");
             case WRITE_LOST ->
                 rejects(
                         reason,

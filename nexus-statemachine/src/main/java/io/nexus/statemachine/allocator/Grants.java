@@ -244,7 +244,7 @@ final class Grants {
     }
 
     /** The allocation that the command had made and that is over; null if the entry is about another command. */
-    private static RecentRow.@Nullable Ended endedOf(RecentRow.Entry known, long commandId) {
+    static RecentRow.@Nullable Ended endedOf(RecentRow.Entry known, long commandId) {
         RecentRow.Ended ended = null;
         if (known instanceof RecentRow.Released released) {
             ended = released.ended();

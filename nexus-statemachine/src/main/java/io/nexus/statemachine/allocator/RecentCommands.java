@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.RecentRow;
 import java.util.ArrayDeque;
@@ -12,7 +13,7 @@ import java.util.Deque;
  */
 final class RecentCommands {
     /** A command is remembered for at least so long by the state's clock, unless there are too many. */
-    static final long KEEP_MILLIS = 600_000;
+    static final long KEEP_MILLIS = DedupCommand.WINDOW_MILLIS_MAX;
 
     /** So many are remembered at most in a segment; the oldest go first. */
     static final int COMMANDS_MAX = 262_144;
@@ -20,9 +21,18 @@ final class RecentCommands {
     /** Old steps dropped with one batch: a batch adds at most one, so this keeps up and never makes a batch slow. */
     static final int DROPPED_PER_BATCH_MAX = 16;
 
+    /**
+     * A row holds far fewer ids than this. After an eviction for lack of room, the count therefore stays within this
+     * distance of the maximum until rows are dropped for their age.
+     */
+    private static final int ROW_COMMANDS_BOUND = 65_536;
+
     private final LongTable stepOfCommand = new LongTable();
     private final Deque<RecentStep> steps = new ArrayDeque<>();
     private long remembered;
+
+    /** Ids up to this time may have been evicted for lack of room; 0: none. */
+    private volatile long evictedUntilMillis;
 
     /** @param commands number of command ids in the step's row */
     private record RecentStep(long seq, long clockMillis, int commands) {}
@@ -31,6 +41,18 @@ final class RecentCommands {
         stepOfCommand.clear();
         steps.clear();
         remembered = 0;
+        evictedUntilMillis = 0;
+    }
+
+    /** Every id that was applied less than this many milliseconds ago is remembered. Any thread. */
+    long windowMillis(long clockMillis) {
+        long evictedUntil = evictedUntilMillis;
+        return evictedUntil == 0 ? KEEP_MILLIS : Math.max(0, Math.min(KEEP_MILLIS, clockMillis - evictedUntil));
+    }
+
+    /** Uses only the remaining rows, so a reloaded replica computes the same window. */
+    private void updateWindow() {
+        evictedUntilMillis = remembered > COMMANDS_MAX - ROW_COMMANDS_BOUND ? steps.getFirst().clockMillis : 0;
     }
 
     /** The step whose RECENT row knows the command; 0 if none does. */
@@ -51,6 +73,7 @@ final class RecentCommands {
         }
         steps.addLast(new RecentStep(seq, row.clockMillis(), commands));
         remembered += commands;
+        updateWindow();
     }
 
     /**
@@ -81,6 +104,7 @@ final class RecentCommands {
         }
         Invariant.check(oldest != null && oldest.commands == commands, "step %d had other commands", seq);
         remembered -= commands;
+        updateWindow();
     }
 
     /** Command ids in all rows together. */

@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
@@ -198,6 +199,11 @@ public final class SegmentEngine implements Engine {
         return due;
     }
 
+    @Override
+    public long dedupWindowMillis(long nowMillis) {
+        return recent.windowMillis(nowMillis);
+    }
+
     /** The work on one batch. */
     private final class Turn {
         private final StepDraft draft;
@@ -211,6 +217,7 @@ public final class SegmentEngine implements Engine {
         private final Shrinking shrinking;
         private final SeatBook seatBook;
         private final GroupSeats seats;
+        private final SegmentDeduplicator deduplicator;
 
         Turn(Rows stored, StepDraft draft) {
             this.draft = draft;
@@ -224,9 +231,11 @@ public final class SegmentEngine implements Engine {
             shrinking = new Shrinking(draft, replays, releases, adoption.restored());
             seatBook = new SeatBook(stored);
             seats = new GroupSeats(pools, seatBook, draft, replays, grants, renewals, endings);
+            deduplicator = new SegmentDeduplicator(pools, draft, replays, recent.windowMillis(clockMillis));
         }
 
-        Outcome decide(long commandId, Command command) {
+        Outcome decide(long commandId, Command proposed) {
+            Command command = DedupCommand.unwrap(proposed);
             if (!cutOff.isEmpty()) { // first of all: what is over must not pass for something that its owner has
                 for (Subject subject : Subject.allOf(command)) {
                     releases.settle(subject, pools.get(subject.instance()));
@@ -234,7 +243,12 @@ public final class SegmentEngine implements Engine {
             }
             Command asked = command instanceof Command.Foresee foresee ? foresee.wish() : command;
             Rejected waits = adoption.refusal(asked, draft, pools);
-            return waits != null ? waits : decideSettled(commandId, command);
+            if (waits != null) {
+                return waits;
+            }
+            return proposed instanceof DedupCommand
+                    ? deduplicator.decide(commandId, proposed, inner -> decideSettled(commandId, inner))
+                    : decideSettled(commandId, command);
         }
 
         private Outcome decideSettled(long commandId, Command command) {
@@ -266,6 +280,8 @@ public final class SegmentEngine implements Engine {
                 return releases.finish(finish, pools.get(finish.instance()));
             } else if (command instanceof SeatCommand seat) {
                 return seats.decide(commandId, seat);
+            } else if (command instanceof DedupCommand.Pin pin) {
+                return new Outcome.Pinned(pin.targets());
             } else if (command instanceof Command.Tick) {
                 return Accepted.UNCHANGED;
             } else if (command instanceof Command.BeginIncarnation begin) {

@@ -16,6 +16,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -143,6 +145,17 @@ final class StepDraft implements AutoCloseable {
             }
         });
         return units;
+    }
+
+    /** The pool instances in which the subscriber may have a row, stored or changed by this batch, in ascending order. */
+    SortedSet<Integer> instancesOf(String subscriber) {
+        long hash = SubscriberHash.of(subscriber);
+        SortedSet<Integer> instances = new TreeSet<>();
+        changedByOwner
+                .getOrDefault(hash, List.of())
+                .forEach(held -> instances.add(held.pool().instance()));
+        holders.holdings(hash, (key, value) -> instances.add(RowKeys.instance(key)));
+        return instances;
     }
 
     /** The unit with its row, if it has one; also a number that is no unit of the pool. */

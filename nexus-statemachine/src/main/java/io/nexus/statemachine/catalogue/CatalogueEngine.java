@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.Command.ReplaceNode;
 import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.command.Command.Tick;
 import io.nexus.statemachine.command.Command.UpdatePool;
+import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
@@ -54,6 +55,7 @@ public final class CatalogueEngine implements Engine {
     private final PoolIndex pools = new PoolIndex();
     private final PoolChanges changes = new PoolChanges(pools);
     private final RecentCreations creations = new RecentCreations();
+    private final CatalogueDeduplicator deduplicator = new CatalogueDeduplicator();
     private final PoolNumbers numbers = new PoolNumbers();
     private final Rebuilding rebuilding = new Rebuilding();
     private final PoolPages told = new PoolPages();
@@ -71,6 +73,7 @@ public final class CatalogueEngine implements Engine {
         roster = RosterState.read(loaded);
         numbers.load(loaded);
         creations.load(loaded);
+        deduplicator.load(loaded);
         rebuilding.load(loaded);
         told.load(loaded);
         pools.clear();
@@ -106,6 +109,11 @@ public final class CatalogueEngine implements Engine {
         return new Applied(clockMillis, outcomes, pending.updates());
     }
 
+    @Override
+    public long dedupWindowMillis(long nowMillis) {
+        return deduplicator.windowMillis(nowMillis);
+    }
+
     private Outcome decide(Envelope envelope, PendingRows pending) {
         Command command = envelope.command();
         if (command instanceof FoundCluster found) {
@@ -114,6 +122,11 @@ public final class CatalogueEngine implements Engine {
         ClusterPlan current = roster.plan();
         if (current == null) {
             return Rejected.because(Reason.NODE_STARTING, "the cluster is not founded yet: try again");
+        }
+        if (command instanceof DedupCommand) {
+            long id = envelope.commandId();
+            return deduplicator.decide(
+                    id, command, clockMillis, pending, inner -> decide(new Envelope(id, inner), pending));
         }
         if (command instanceof RecoverSegment recover) {
             return rebuilding.recover(recover.incarnation(), current, pending, this::storeRebuilt);

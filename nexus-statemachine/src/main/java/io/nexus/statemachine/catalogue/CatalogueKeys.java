@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
  * 0x30 [page u16]       TOLD           a PoolsPage of a recovery that has not told of all pools yet, as CommandCodec has it
  * 0x31 [instance u32, request u64]  REMOVAL  a request that may be ending the pool: the state's clock when it began, vint; or
  *                                    when it was given up, vint, and 0x01
+ * 0x32 [command u64]    RECEIPT        the result of a DedupCommand.Once: state's clock vint, then a Receipt (feature level 1)
  * </pre>
  */
 public final class CatalogueKeys {
@@ -47,6 +48,7 @@ public final class CatalogueKeys {
     static final int CREATION = 0x2F;
     static final int TOLD = 0x30;
     static final int REMOVAL = 0x31;
+    public static final int RECEIPT = 0x32;
 
     private CatalogueKeys() {}
 
@@ -120,6 +122,10 @@ public final class CatalogueKeys {
         return new ByteWriter(9).u8(CREATION).u64(commandId).toByteArray();
     }
 
+    static byte[] receipt(long commandId) {
+        return new ByteWriter(9).u8(RECEIPT).u64(commandId).toByteArray();
+    }
+
     static byte[] told(int page) {
         return new ByteWriter(3).u8(TOLD).u16(page).toByteArray();
     }
@@ -128,7 +134,7 @@ public final class CatalogueKeys {
         return new ByteWriter(13).u8(REMOVAL).u32(instance).u64(request).toByteArray();
     }
 
-    /** The request of a CREATION row. */
+    /** The request of a CREATION or RECEIPT row. */
     static long commandId(byte[] key) {
         ByteReader reader = new ByteReader(key);
         reader.u8();

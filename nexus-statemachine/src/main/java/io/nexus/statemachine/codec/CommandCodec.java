@@ -23,6 +23,7 @@ import io.nexus.statemachine.command.Command.SealPool;
 import io.nexus.statemachine.command.Command.Tick;
 import io.nexus.statemachine.command.Command.Unreserve;
 import io.nexus.statemachine.command.Command.UpdatePool;
+import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
@@ -74,6 +75,8 @@ public final class CommandCodec {
             RenewalCodec.write(writer, renew);
         } else if (command instanceof Release release) {
             EndingCodec.write(writer, release);
+        } else if (command instanceof DedupCommand dedup) {
+            DedupCodec.write(writer, dedup);
         } else if (RecoveryCodec.handles(command)) {
             RecoveryCodec.write(writer, command);
         } else if (isLifeOfAnAddress(command)) {
@@ -163,8 +166,12 @@ public final class CommandCodec {
     }
 
     static Command read(ByteReader reader) {
-        int type = reader.u8();
+        return read(reader.u8(), reader);
+    }
+
+    static Command read(int type, ByteReader reader) {
         return switch (type) {
+            case DedupCodec.ONCE, DedupCodec.RETRY, DedupCodec.PIN -> DedupCodec.read(type, reader);
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));
             case SEAL_POOL -> new SealPool(reader.vint31());
             case ALLOCATE -> readAllocate(reader);

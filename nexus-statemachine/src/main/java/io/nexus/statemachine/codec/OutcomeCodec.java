@@ -24,6 +24,8 @@ public final class OutcomeCodec {
     private static final int RESTORED = 30;
     private static final int FORESEEN = 31;
     private static final int RELEASED_PART = 32;
+    private static final int REPLAYED = 70;
+    private static final int PINNED = 72;
 
     private OutcomeCodec() {}
 
@@ -47,6 +49,10 @@ public final class OutcomeCodec {
             PrefixCodec.write(writer.u8(FORESEEN).u8(foreseen.prospect().ordinal()), foreseen.prefix());
         } else if (outcome instanceof Outcome.ReleasedPart part) {
             writer.u8(RELEASED_PART).vint(part.count()).vint(part.nextUnit());
+        } else if (outcome instanceof Outcome.Replayed replayed) {
+            write(writer.u8(REPLAYED), replayed.first());
+        } else if (outcome instanceof Outcome.Pinned pinned) {
+            DedupCodec.writeTargets(writer.u8(PINNED), pinned.targets());
         } else if (outcome instanceof Outcome.Restored restored) {
             RestoreCodec.writeOutcome(writer.u8(RESTORED), restored);
         } else {
@@ -56,7 +62,12 @@ public final class OutcomeCodec {
 
     private static Outcome read(ByteReader reader) {
         int type = reader.u8();
+        return type == REPLAYED ? new Outcome.Replayed(read(reader.u8(), reader)) : read(type, reader);
+    }
+
+    private static Outcome read(int type, ByteReader reader) {
         return switch (type) {
+            case PINNED -> new Outcome.Pinned(DedupCodec.readTargets(reader));
             case ACCEPTED -> readAccepted(reader, false);
             case ACCEPTED_COUNT -> readAccepted(reader, true);
             case REJECTED -> readRejected(reader);

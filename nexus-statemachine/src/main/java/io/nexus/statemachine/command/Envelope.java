@@ -1,7 +1,7 @@
 package io.nexus.statemachine.command;
 
 /**
- * A command with its name. The same id proposed again, by whomever, has no second effect and gets the first answer for
- * at least ten minutes of the state's clock.
+ * A command with its id. Within the deduplication window, an engine recognises the id of an allocation, a release or a
+ * {@link DedupCommand.Once} and does not apply it again.
  */
 public record Envelope(long commandId, Command command) {}

@@ -67,6 +67,31 @@ public sealed interface Outcome {
      */
     record ReleasedPart(long count, long nextUnit) implements Outcome {}
 
+    /** The answer to {@link DedupCommand.Pin}. */
+    record Pinned(List<Long> targets) implements Outcome {
+        public Pinned {
+            targets = List.copyOf(targets);
+        }
+    }
+
+    /**
+     * The answer to a {@link DedupCommand.Once} that was applied before. Nothing was changed now.
+     *
+     * @param first the remembered outcome; the state may have changed since
+     */
+    record Replayed(Outcome first) implements Outcome {
+        public Replayed {
+            if (first instanceof Replayed) {
+                throw new IllegalArgumentException("Replayed cannot wrap another Replayed");
+            }
+        }
+
+        /** The remembered outcome of a replay; any other outcome as it is. */
+        public static Outcome unwrap(Outcome outcome) {
+            return outcome instanceof Replayed replayed ? replayed.first : outcome;
+        }
+    }
+
     /** For group commands. */
     record GroupAccepted(boolean changed, GroupEntry group) implements Outcome {}
 

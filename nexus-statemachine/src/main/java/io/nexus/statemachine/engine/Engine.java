@@ -35,6 +35,14 @@ public interface Engine {
     }
 
     /**
+     * The deduplication window at this time: the engine remembers every command id that it applied less than this many
+     * milliseconds ago. Thread-safe and cheap.
+     */
+    default long dedupWindowMillis(long nowMillis) {
+        return 0;
+    }
+
+    /**
      * A copy of what is held in memory of the next units: of this pool from this unit on, or else of the next pool; null
      * after the last. Between two batches, on whatever thread; less than a millisecond.
      */

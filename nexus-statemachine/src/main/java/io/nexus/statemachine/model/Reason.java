@@ -51,7 +51,9 @@ public enum Reason {
     // An invariant does not hold.
     INVARIANT_BROKEN(50),
     // The request needs a higher feature level than the cluster has; nothing was changed.
-    UPGRADE_REQUIRED(47);
+    UPGRADE_REQUIRED(47),
+    // A retry came after the deduplication window. It changed nothing; the outcome of the first attempt is unknown.
+    RETRY_EXPIRED(48);
 
     private final int code;
 

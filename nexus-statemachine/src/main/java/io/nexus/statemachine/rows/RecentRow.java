@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Value of a RECENT row: the commands of one step whose answers cannot be told from the allocations themselves, kept
- * for ten minutes so that a late repetition gets the first answer and does nothing.
+ * for the deduplication window so that a late repetition gets the first answer and does nothing.
  *
  * <pre>
  * +---------+----------------+-------------+------------+
@@ -19,6 +19,7 @@ import java.util.List;
  *   3 Expired   | ended |
  *   4 Repeated  | command id: u64 | id of the first command: u64 |
  *   5 Counted   | command id: u64 | body: u32 | count: vint |
+ *   6 Answered  | command id: u64 | receipt |                      (feature level 1)
  *
  *   ended       | instance: vint | unit: vint | allocation row: vint length, bytes |
  * </pre>
@@ -32,6 +33,7 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
     private static final int EXPIRED = 3;
     private static final int REPEATED = 4;
     private static final int COUNTED = 5;
+    private static final int ANSWERED = 6;
     private static final int ENTRY_BYTES_MIN = 4;
     private static final int ROW_BYTES_MAX = 1024;
 
@@ -103,6 +105,14 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
         }
     }
 
+    /** A {@code DedupCommand.Once} whose command leaves no entry of its own. */
+    public record Answered(long commandId, Receipt receipt) implements Entry {
+        @Override
+        public long[] commandIds() {
+            return new long[] {commandId};
+        }
+    }
+
     /** An allocation that is over, with its row as it was last. */
     public record Ended(int instance, long unit, AllocationRow row) {}
 
@@ -122,6 +132,8 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
             } else if (entry instanceof Counted counted) {
                 out.u8(COUNTED).u64(counted.commandId).u32(counted.body & 0xffff_ffffL);
                 out.vint(counted.count);
+            } else if (entry instanceof Answered answered) {
+                answered.receipt.write(out.u8(ANSWERED).u64(answered.commandId));
             }
         }
         return out.toByteArray();
@@ -156,6 +168,7 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
             case EXPIRED -> new Expired(readEnded(in));
             case REPEATED -> new Repeated(in.u64(), in.u64());
             case COUNTED -> new Counted(in.u64(), (int) in.u32(), in.vint());
+            case ANSWERED -> new Answered(in.u64(), Receipt.read(in));
             default -> throw in.malformed("recent row with an entry of unknown kind " + kind);
         };
     }

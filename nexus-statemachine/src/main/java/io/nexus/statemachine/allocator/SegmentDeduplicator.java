@@ -1,0 +1,193 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.DedupCommand.Once;
+import io.nexus.statemachine.command.DedupCommand.Retry;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Outcome.Accepted;
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.Outcome.Replayed;
+import io.nexus.statemachine.command.SeatCommand.KeepSeat;
+import io.nexus.statemachine.command.SeatCommand.TakeSeat;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.Receipt;
+import io.nexus.statemachine.rows.RecentRow;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link Once} and {@link Retry} in a segment. Lives for one batch.
+ *
+ * <p>Outcomes go into the RECENT rows as receipts. Two frequent commands cost less: an allocation already carries the id
+ * of the command that made it, and a renewal stores only which allocation it extended.
+ */
+final class SegmentDeduplicator {
+    private final Map<Integer, PoolState> pools;
+    private final StepDraft draft;
+    private final Replays replays;
+    private final long windowMillis;
+
+    SegmentDeduplicator(Map<Integer, PoolState> pools, StepDraft draft, Replays replays, long windowMillis) {
+        this.pools = pools;
+        this.draft = draft;
+        this.replays = replays;
+        this.windowMillis = windowMillis;
+    }
+
+    /** @param engine applies a command that is not a wrapper */
+    Outcome decide(long commandId, Command command, Function<Command, Outcome> engine) {
+        if (command instanceof Retry retry) {
+            return retry.ageMillis() < windowMillis || isKnown(commandId, DedupCommand.unwrap(retry))
+                    ? decide(commandId, retry.command(), engine)
+                    : Receipt.expired(retry.ageMillis(), windowMillis);
+        }
+        return command instanceof Once once ? once(commandId, once, engine) : engine.apply(command);
+    }
+
+    private boolean isKnown(long commandId, Command command) {
+        if (replays.find(commandId) != null) {
+            return true;
+        } else if (command instanceof Command.Allocate allocate) {
+            return madeBy(commandId, allocate.owner(), allocate.instance()) != null;
+        } else if (command instanceof Command.Offer offer) {
+            return madeBy(commandId, offer.owner(), offer.instance()) != null;
+        }
+        return command instanceof TakeSeat take && madeBy(commandId, take.owner()) != null;
+    }
+
+    private Outcome once(long commandId, Once once, Function<Command, Outcome> engine) {
+        Command command = once.command();
+        RecentRow.Entry known = replays.find(commandId);
+        if (known instanceof RecentRow.Answered answered) {
+            return answered.receipt().replay(once);
+        }
+        if (command instanceof TakeSeat take) {
+            return take(commandId, once, take, known, engine);
+        }
+        Identity renewer = renewer(command);
+        if (renewer != null && known instanceof RecentRow.Repeated renewal) {
+            return replayRenewal(renewal, renewer, command instanceof KeepSeat);
+        }
+        Outcome outcome = engine.apply(command);
+        if (known == null) {
+            remember(commandId, once, outcome);
+        }
+        return outcome;
+    }
+
+    private void remember(long commandId, Once once, Outcome outcome) {
+        Command command = once.command();
+        // The caller opens a pool that the segment does not know, and then sends the same id again.
+        boolean isUnopened = outcome instanceof Rejected rejected && rejected.reason() == Reason.NO_SUCH_POOL;
+        if (command instanceof Command.Tick || isUnopened || !Receipt.isFinal(outcome)) {
+            return;
+        }
+        if (renewer(command) != null && replays.find(commandId) != null) {
+            return; // the command has stored which allocation it extended
+        }
+        if (outcome instanceof Accepted accepted
+                && (command instanceof Command.Renew || command instanceof Command.Confirm)) {
+            replays.remember(new RecentRow.Repeated(
+                    commandId, accepted.allocations().get(0).commandId()));
+            return;
+        }
+        // A pool entry can be large, and the callers of a segment's commands have it already.
+        Outcome stored = outcome instanceof Accepted accepted
+                ? new Accepted(accepted.changed(), accepted.allocations(), null, accepted.count())
+                : outcome;
+        replays.remember(new RecentRow.Answered(commandId, new Receipt(once.fingerprint(), stored)));
+    }
+
+    /** The holder whose lease the command extends; null for any other command. */
+    private static @Nullable Identity renewer(Command command) {
+        if (command instanceof Command.Renew renew) {
+            return renew.owner();
+        } else if (command instanceof Command.Confirm confirm) {
+            return confirm.owner();
+        }
+        return command instanceof KeepSeat keep ? keep.owner() : null;
+    }
+
+    /** Answers the allocation as it is now. {@link KeepSeat} completes an allocate, which gets its address even if that has ended. */
+    private Outcome replayRenewal(RecentRow.Repeated renewal, Identity holder, boolean isKeep) {
+        Allocation allocation = madeBy(renewal.firstCommandId(), holder);
+        if (allocation == null && isKeep) {
+            allocation = ended(renewal.firstCommandId());
+        }
+        if (allocation != null) {
+            return new Replayed(Accepted.of(false, allocation));
+        }
+        // NO_SUCH_ALLOCATION would make the caller of KeepSeat go on and allocate another address.
+        return isKeep
+                ? endedSince()
+                : Rejected.because(
+                        Reason.NO_SUCH_ALLOCATION, "the allocation that this request renewed has ended since");
+    }
+
+    /**
+     * The home of a pool group recognises every request that it has served or sent to another segment. It stores a
+     * receipt only for the latter, so a retry is sent to the same allocation.
+     */
+    private Outcome take(
+            long commandId,
+            Once once,
+            TakeSeat take,
+            RecentRow.@Nullable Entry known,
+            Function<Command, Outcome> engine) {
+        Allocation first = firstAllocation(commandId, known, take.owner());
+        if (first != null) {
+            return take.requested() == null || take.requested().equals(first.prefix())
+                    ? new Replayed(Accepted.of(first.commandId() == commandId, first))
+                    : Refusals.idReused("an allocate that named another address");
+        }
+        if (known != null) {
+            return endedSince();
+        }
+        Outcome outcome = engine.apply(take);
+        if (outcome instanceof Accepted accepted
+                && !pools.containsKey(accepted.allocations().get(0).instance())) {
+            remember(commandId, once, outcome);
+        }
+        return outcome;
+    }
+
+    /** The allocation that the command was answered with, whether or not it has ended; null if none is known. */
+    private @Nullable Allocation firstAllocation(long commandId, RecentRow.@Nullable Entry known, Identity holder) {
+        long maker = known instanceof RecentRow.Repeated repeated ? repeated.firstCommandId() : commandId;
+        Allocation live = madeBy(maker, holder);
+        return live != null || known == null ? live : ended(maker);
+    }
+
+    private static Rejected endedSince() {
+        return Refusals.idReused("an allocation that has ended since");
+    }
+
+    /** The live allocation that the command made for the holder in any pool of the segment. */
+    private @Nullable Allocation madeBy(long commandId, Identity holder) {
+        for (int instance : draft.instancesOf(holder.subscriber())) {
+            Allocation allocation = madeBy(commandId, holder, instance);
+            if (allocation != null) {
+                return allocation;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Allocation madeBy(long commandId, Identity holder, int instance) {
+        PoolState pool = pools.get(instance);
+        Held held = pool == null ? null : draft.find(pool, holder);
+        return held != null && held.row().commandId() == commandId ? held.allocation() : null;
+    }
+
+    /** The allocation that the command made, if its end is still remembered. */
+    private @Nullable Allocation ended(long commandId) {
+        RecentRow.Entry entry = replays.find(commandId);
+        RecentRow.Ended ended = entry == null ? null : Grants.endedOf(entry, commandId);
+        PoolState pool = ended == null ? null : pools.get(ended.instance());
+        return ended == null || pool == null ? null : ended.row().toAllocation(pool.entry(), ended.unit());
+    }
+}

@@ -1,0 +1,48 @@
+package io.nexus.statemachine.codec;
+
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.DedupCommand.Once;
+import io.nexus.statemachine.command.DedupCommand.Pin;
+import io.nexus.statemachine.command.DedupCommand.Retry;
+import java.util.List;
+
+/** Encodes {@link DedupCommand}. A wrapper writes its own fields, then the wrapped command. */
+final class DedupCodec {
+    static final int ONCE = 70;
+    static final int RETRY = 71;
+    static final int PIN = 72;
+
+    private DedupCodec() {}
+
+    static void write(ByteWriter writer, DedupCommand command) {
+        if (command instanceof Once once) {
+            CommandCodec.write(writer.u8(ONCE).u32(Integer.toUnsignedLong(once.fingerprint())), once.command());
+        } else if (command instanceof Retry retry) {
+            CommandCodec.write(writer.u8(RETRY).vint(retry.ageMillis()), retry.command());
+        } else {
+            writeTargets(writer.u8(PIN), ((Pin) command).targets());
+        }
+    }
+
+    static Command read(int type, ByteReader reader) {
+        if (type == PIN) {
+            return new Pin(readTargets(reader));
+        }
+        long field = type == ONCE ? reader.u32() : reader.vint();
+        int inner = reader.u8();
+        if (inner == RETRY || inner == type) { // also bounds the recursion
+            throw reader.malformed("command type " + type + " cannot wrap type " + inner);
+        }
+        Command command = CommandCodec.read(inner, reader);
+        return type == ONCE ? new Once(command, (int) field) : new Retry(command, field);
+    }
+
+    static void writeTargets(ByteWriter writer, List<Long> targets) {
+        ListCodec.write(writer, targets, ByteWriter::u64);
+    }
+
+    static List<Long> readTargets(ByteReader reader) {
+        return ListCodec.read(reader, Long.BYTES, ByteReader::u64);
+    }
+}

@@ -1,0 +1,93 @@
+package io.nexus.statemachine.command;
+
+import io.nexus.statemachine.model.FeatureLevel;
+import java.util.List;
+
+/** Commands that make a retry safe. Both engines apply them; {@code docs/reference/retries.md} states the guarantees. */
+public sealed interface DedupCommand extends Command.Further {
+    /** An engine remembers a command id for at most this long, by the state's clock. */
+    long WINDOW_MILLIS_MAX = 600_000;
+
+    @Override
+    default int requiredFeatureLevel() {
+        return FeatureLevel.LEVEL_1;
+    }
+
+    /** The command inside all wrappers. */
+    static Command unwrap(Command command) {
+        Command inner = command instanceof Retry retry ? retry.command() : command;
+        return inner instanceof Once once ? once.command() : inner;
+    }
+
+    /**
+     * Applies a command at most once for each command id. The engine answers a later command with the same id with
+     * {@link Outcome.Replayed}. It does not remember a transient rejection.
+     *
+     * <p>A wrapped {@link Command.Tick} only looks the id up and is never remembered.
+     *
+     * @param fingerprint of the caller's request; the same id with another fingerprint is rejected with REQUEST_ID_REUSED
+     */
+    record Once(Command command, int fingerprint) implements DedupCommand {
+        public Once {
+            if (command instanceof Once || command instanceof Retry) {
+                throw new IllegalArgumentException("Once cannot wrap another wrapper");
+            }
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return Math.max(FeatureLevel.LEVEL_1, command.requiredFeatureLevel());
+        }
+    }
+
+    /**
+     * Marks a command as a retry. The engine rejects it with RETRY_EXPIRED if the id is unknown and the first attempt is
+     * older than the deduplication window, because it may have forgotten that attempt.
+     *
+     * @param ageMillis upper bound of the time since the first attempt was sent
+     */
+    record Retry(Command command, long ageMillis) implements DedupCommand {
+        public Retry {
+            if (command instanceof Retry || ageMillis < 0) {
+                throw new IllegalArgumentException("Retry needs an age of 0 or more and cannot wrap another Retry");
+            }
+        }
+
+        /** Wraps the command, or adds to its age if it is a retry already. */
+        public static Retry of(Command command, long ageMillis) {
+            return command instanceof Retry retry
+                    ? new Retry(retry.command, retry.ageMillis + ageMillis)
+                    : new Retry(command, ageMillis);
+        }
+
+        /** True if a duplicate of the command is harmless only while the engine remembers its id. */
+        public static boolean dependsOnWindow(Command command) {
+            return command instanceof Once
+                    || command instanceof Retry
+                    || command instanceof Command.Allocate
+                    || command instanceof Command.Offer
+                    || command instanceof Command.Release
+                    || command instanceof Command.Decline
+                    || command instanceof SeatCommand.TakeSeat
+                    || command instanceof SeatCommand.KeepSeat
+                    || (command instanceof Command.ReleaseGateway release && release.isOfEverything());
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return Math.max(FeatureLevel.LEVEL_1, command.requiredFeatureLevel());
+        }
+    }
+
+    /**
+     * Answers its targets as {@link Outcome.Pinned} and changes nothing. Inside {@link Once}, it gives every retry of a
+     * bulk call the targets of the first attempt.
+     *
+     * @param targets opaque to the engine
+     */
+    record Pin(List<Long> targets) implements DedupCommand {
+        public Pin {
+            targets = List.copyOf(targets);
+        }
+    }
+}
