@@ -11,7 +11,7 @@ public enum ExitCode {
     NOT_FOUND(3, "no such pool, allocation, address or record"),
     REFUSED(4, "the cluster says no: exhausted, taken, in use, exists with another body; serve: a port is taken"),
     UNAVAILABLE(5, "no node could serve it now: unreachable, starting, no leader; try again"),
-    UNKNOWN(6, "out of time: it may or may not have happened; repeating the command is safe"),
+    UNKNOWN(6, "out of time: it may or may not have happened; retry with the --request-id that the message names"),
     STORAGE(7, "serve: the data directory, log or store failed; the node stopped itself"),
     VIOLATED(8, "verify: something that must never be was found");
 

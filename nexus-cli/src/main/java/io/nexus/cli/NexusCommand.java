@@ -1,6 +1,7 @@
 package io.nexus.cli;
 
 import io.nexus.api.client.NexusClientException;
+import io.nexus.api.client.call.Failure;
 import io.nexus.cli.command.Subcommands;
 import io.nexus.cli.output.Colors;
 import java.io.PrintWriter;
@@ -66,7 +67,11 @@ public final class NexusCommand {
                 refused.reason().isEmpty()
                         ? "is a node running there? start one: nexus serve; or name others: --server HOST:PORT,HOST:PORT"
                         : "see: nexus status";
-            case UNKNOWN -> "it may have happened; repeating the same command is safe";
+            case UNKNOWN ->
+                refused.requestId().isEmpty() || refused.reason().equals(Failure.RETRY_EXPIRED)
+                        ? "it may have happened; check the current state before you run the command again"
+                        : "it may have happened; to retry without a second effect, add --request-id "
+                                + refused.requestId();
             case NOT_FOUND -> refused.reason().equals("NO_SUCH_POOL") ? "see: nexus pool list" : "";
             default -> "";
         };

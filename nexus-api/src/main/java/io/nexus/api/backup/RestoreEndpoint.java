@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RecordService;
 import io.nexus.api.service.Restoring;
 import io.nexus.api.service.RestoringCatalogue;
@@ -73,6 +74,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                         ? Restoring.Demand.NEW_BUT_FOR_A_REPETITION
                                         : Restoring.Demand.NEW
                                 : Restoring.Demand.NONE,
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         deadline()),
                 RestoreEndpoint::response);
     }
@@ -136,6 +138,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                             ? catalogue.groupsAndIsps(
                                     all("groups", request.getGroupsList(), GroupEntryCodec::decode),
                                     all("isps", request.getIspsList(), IspEntryCodec::decode),
+                                    Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                                     deadline())
                             : catalogue.claims(
                                     request.getClaimsOf(),

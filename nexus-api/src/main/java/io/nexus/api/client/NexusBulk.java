@@ -22,18 +22,21 @@ public final class NexusBulk {
     }
 
     /**
-     * Releases everything that the subscriber holds. Not repeated where it may have happened: a repetition would also free
-     * what was given since.
+     * Releases everything that the subscriber holds. Not retried automatically after an unknown outcome, because a cluster
+     * at feature level 0 would also free what was given since.
      *
      * @param pool only in this pool or group; empty: in all
      */
     public CompletableFuture<ReleaseResponse> releaseSubscriber(String subscriber, String pool) {
-        return client.once(
-                AllocationServiceGrpc.getReleaseAllMethod(),
-                ReleaseAllRequest.newBuilder()
-                        .setSubscriberId(subscriber)
-                        .setPoolId(pool)
-                        .build());
+        return releaseSubscriber(ReleaseAllRequest.newBuilder()
+                .setSubscriberId(subscriber)
+                .setPoolId(pool)
+                .build());
+    }
+
+    /** The same with a request id of the caller's, to send it again after an unknown outcome. */
+    public CompletableFuture<ReleaseResponse> releaseSubscriber(ReleaseAllRequest request) {
+        return client.once(AllocationServiceGrpc.getReleaseAllMethod(), request);
     }
 
     /** Extends every lease of the subscriber. */
@@ -43,10 +46,6 @@ public final class NexusBulk {
 
     /** Releases everything that was given through a gateway, under the request's id or a new one. */
     public CompletableFuture<ReleaseGatewayResponse> releaseGateway(ReleaseGatewayRequest request) {
-        return client.ask(
-                GatewayServiceGrpc.getReleaseGatewayMethod(),
-                request.toBuilder()
-                        .setRequestId(client.requestId(request.getRequestId()))
-                        .build());
+        return client.ask(GatewayServiceGrpc.getReleaseGatewayMethod(), request);
     }
 }

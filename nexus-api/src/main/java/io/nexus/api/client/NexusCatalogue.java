@@ -42,9 +42,12 @@ public final class NexusCatalogue {
      * it is.
      */
     public CompletableFuture<Group> createGroup(String id, List<String> pools) {
-        return client.ask(
-                GroupServiceGrpc.getCreateGroupMethod(),
+        return createGroup(
                 CreateGroupRequest.newBuilder().setId(id).addAllPools(pools).build());
+    }
+
+    public CompletableFuture<Group> createGroup(CreateGroupRequest request) {
+        return client.ask(GroupServiceGrpc.getCreateGroupMethod(), request);
     }
 
     /** With its pools and their use, as the node that answers knows them. */
@@ -72,9 +75,12 @@ public final class NexusCatalogue {
 
     /** Its pools stay, and so does what subscribers have. */
     public CompletableFuture<DeleteGroupResponse> deleteGroup(String id) {
-        return client.once(
-                GroupServiceGrpc.getDeleteGroupMethod(),
-                DeleteGroupRequest.newBuilder().setId(id).build());
+        return deleteGroup(DeleteGroupRequest.newBuilder().setId(id).build());
+    }
+
+    /** Not retried automatically after an unknown outcome; send it again with the same request id. */
+    public CompletableFuture<DeleteGroupResponse> deleteGroup(DeleteGroupRequest request) {
+        return client.once(GroupServiceGrpc.getDeleteGroupMethod(), request);
     }
 
     /* --------------- ISPs --------------- */

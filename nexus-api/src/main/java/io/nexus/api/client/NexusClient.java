@@ -5,6 +5,7 @@ import io.nexus.api.client.call.CallRules;
 import io.nexus.api.client.call.CallSpec;
 import io.nexus.api.client.call.CallSpec.Repeat;
 import io.nexus.api.client.call.Caller;
+import io.nexus.api.client.call.RetryFields;
 import io.nexus.api.client.node.HostAndPort;
 import io.nexus.api.client.node.NameLookup;
 import io.nexus.api.client.node.NodeSet;
@@ -56,7 +57,7 @@ import java.util.function.Supplier;
  * Talks to a cluster through its nodes. Every call has one deadline that covers all attempts and the pauses between
  * them. An attempt that cannot reach a node, or that a node could not serve, goes to another one; a refusal is never
  * repeated. Writes carry a request id, made here where the caller gave none, so that a repeated attempt has no second
- * effect and gets the first answer.
+ * effect and gets the first answer. A retry also states its age, so that the cluster rejects it beyond the deduplication window.
  *
  * <p>Thread-safe, never blocks, and keeps at most a set number of calls under way. Futures fail with
  * {@link NexusClientException} only; {@link Outcome#of} makes values of them. Who cancels one ends its call: a write may have
@@ -209,9 +210,12 @@ public final class NexusClient implements AutoCloseable {
     }
 
     public CompletableFuture<DeletePoolResponse> deletePool(String id) {
-        return once(
-                PoolServiceGrpc.getDeletePoolMethod(),
-                DeletePoolRequest.newBuilder().setId(id).build());
+        return deletePool(DeletePoolRequest.newBuilder().setId(id).build());
+    }
+
+    /** Not retried automatically after an unknown outcome; send it again with the same request id. */
+    public CompletableFuture<DeletePoolResponse> deletePool(DeletePoolRequest request) {
+        return once(PoolServiceGrpc.getDeletePoolMethod(), request);
     }
 
     /** Addresses that only one gets. */
@@ -234,9 +238,9 @@ public final class NexusClient implements AutoCloseable {
         return new NexusBulk(this);
     }
 
-    /** Any unary call of the API that may be repeated without a second effect: no write of a record is one. */
+    /** Any unary call of the API that may be repeated without a second effect: no write of a record is one. Sets a missing request id. */
     public <Q, R> CompletableFuture<R> ask(MethodDescriptor<Q, R> method, Q request) {
-        return call(new CallSpec<>(method, request, Repeat.SAFE, null), "");
+        return named(method, request, Repeat.SAFE);
     }
 
     public CompletableFuture<StatusResponse> status() {
@@ -321,7 +325,14 @@ public final class NexusClient implements AutoCloseable {
     }
 
     <Q, R> CompletableFuture<R> once(MethodDescriptor<Q, R> method, Q request) {
-        return call(new CallSpec<>(method, request, Repeat.IF_NOT_DONE, null), "");
+        return named(method, request, Repeat.IF_NOT_DONE);
+    }
+
+    /** Sets the request id once for all attempts, if the message has that field. */
+    private <Q, R> CompletableFuture<R> named(MethodDescriptor<Q, R> method, Q request, Repeat repeat) {
+        String given = RetryFields.requestId(request);
+        String id = given == null ? "" : requestNames.orNew(given);
+        return call(new CallSpec<>(method, RetryFields.withRequestId(request, id), repeat, null), id);
     }
 
     private <Q, R> CompletableFuture<R> write(MethodDescriptor<Q, R> method, Q request, String poolId, String id) {

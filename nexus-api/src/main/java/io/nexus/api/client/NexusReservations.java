@@ -25,9 +25,12 @@ public final class NexusReservations {
 
     /** Who holds the address keeps it. */
     public CompletableFuture<ReserveResponse> unreserve(String poolId, String ip) {
-        return client.ask(
-                PoolServiceGrpc.getUnreserveMethod(),
+        return unreserve(
                 UnreserveRequest.newBuilder().setPoolId(poolId).setIp(ip).build());
+    }
+
+    public CompletableFuture<ReserveResponse> unreserve(UnreserveRequest request) {
+        return client.ask(PoolServiceGrpc.getUnreserveMethod(), request);
     }
 
     public CompletableFuture<ListReservationsResponse> list(String poolId) {

@@ -161,7 +161,7 @@ public final class NexusStream implements AutoCloseable {
                     caller.leave();
                     end.failed(failure);
                 } else {
-                    alone(alone, new Earlier(link, failure), deadline, end);
+                    alone(alone, new Earlier(link, failure, began), deadline, end);
                 }
             }
 
@@ -171,7 +171,7 @@ public final class NexusStream implements AutoCloseable {
                 Failure failure = Failure.of(why, sent);
                 // What the node has against the stream it need not have against the call.
                 boolean isOfTheCall = failure.kind() != Failure.Kind.REJECTED;
-                alone(alone, isOfTheCall ? new Earlier(link, failure) : null, deadline, end);
+                alone(alone, isOfTheCall ? new Earlier(link, failure, began) : null, deadline, end);
             }
         };
         call.setTimeoutMs((int) Math.min(Integer.MAX_VALUE, timeoutNanos / NANOS_PER_MILLI));

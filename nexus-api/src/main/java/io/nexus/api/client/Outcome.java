@@ -29,8 +29,8 @@ public sealed interface Outcome<R> {
     record NotDone<R>(String reason, String message, Optional<Duration> retryAfter) implements Outcome<R> {}
 
     /**
-     * It may or may not have happened. Sending it again with the same request id has no second effect, and its answer
-     * says what happened.
+     * It may or may not have happened. Within the deduplication window, sending it again with the same request id has no
+     * second effect, and its answer says what happened. After the reason RETRY_EXPIRED, read the current state instead.
      *
      * @param requestId to repeat it with; empty for calls that have none
      */

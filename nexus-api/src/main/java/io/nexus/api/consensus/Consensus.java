@@ -125,6 +125,8 @@ public final class Consensus implements AutoCloseable {
         RoutingProblems problems =
                 new RoutingProblems(nodeId -> name(with.peers, nodeId), segment -> onlyNode(with.plan, segment));
         router = new RoutedCommands(routes, problems, metrics, tuning.routing(), with.random);
+        router.clusterLevel(new FeatureLevelGate(router, planned)::featureLevel);
+        metrics.watchDedupWindows(groups::hosted, with.stamps);
         leadership = new LeadershipSpread(groups, with.plan, with.alive, with.mayLead, tuning.leadership(), metrics);
         housekeeping = new Housekeeping(groups, batchers, with.stamps, with.random, tuning.housekeeping(), metrics);
         snapshots = new SnapshotSchedule(groups, tuning.snapshots(), metrics);

@@ -4,11 +4,13 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Timer;
 import io.nexus.api.metrics.Meters;
 import io.nexus.statemachine.ratis.BatchMessage;
+import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** What this package counts. Thread-safe. */
 public final class ConsensusMetrics {
@@ -22,6 +24,7 @@ public final class ConsensusMetrics {
     static final String ROUTED_PENDING = "nexus_consensus_routed_pending";
     static final String ROUTED = "nexus_consensus_routed_total";
     static final String RETRIES = "nexus_consensus_retries_total";
+    static final String DEDUP_WINDOW = "nexus_dedup_window_seconds";
     static final String PAUSES = "nexus_consensus_pauses_total";
     static final String GROUPS_STOPPED = "nexus_consensus_groups_stopped";
     static final String GROUPS_MISSING = "nexus_consensus_groups_missing";
@@ -71,6 +74,17 @@ public final class ConsensusMetrics {
         String label = Integer.toString(segment);
         meters.gauge(QUEUE, batcher::queued, "segment", label);
         meters.gauge(IN_FLIGHT, batcher::inFlight, "segment", label);
+    }
+
+    void watchDedupWindows(Supplier<Collection<HostedGroup>> hosted, Stamps stamps) {
+        meters.family(
+                DEDUP_WINDOW,
+                samples -> stamps.millis()
+                        .ifPresent(now -> hosted.get()
+                                .forEach(group -> samples.add(
+                                        group.machine().dedupWindowMillis(now) / 1e3,
+                                        "segment",
+                                        Integer.toString(group.segment())))));
     }
 
     /** @param result applied, refused or unknown */
@@ -173,6 +187,7 @@ public final class ConsensusMetrics {
         help.put(ROUTED_PENDING, "Commands of this node's callers that are not decided yet");
         help.put(ROUTED, "Commands of this node's callers, by result: decided or the reason why not");
         help.put(RETRIES, "Attempts beyond the first to get a command decided");
+        help.put(DEDUP_WINDOW, "How long a segment remembers request ids, by segment; at most 600");
         help.put(PAUSES, "Times that this process stood still for seconds and refused writes after it");
         help.put(GROUPS_STOPPED, "Groups that were stopped on this node after a failure");
         help.put(GROUPS_MISSING, "Groups that should run on this node and do not");

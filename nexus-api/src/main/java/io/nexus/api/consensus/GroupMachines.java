@@ -30,6 +30,11 @@ public interface GroupMachines {
         /** See {@link io.nexus.statemachine.engine.Engine#due}. */
         List<Command> due(long nowMillis, int limit);
 
+        /** See {@link io.nexus.statemachine.engine.Engine#dedupWindowMillis}. */
+        default long dedupWindowMillis(long nowMillis) {
+            return 0;
+        }
+
         /** The rows of this member are not what the log made: pulls the segment anew before it applies more. */
         default void renew() {
             // A machine that does not keep its rows in the node's store has nothing to pull.

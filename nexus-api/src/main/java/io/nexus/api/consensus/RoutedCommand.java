@@ -1,8 +1,14 @@
 package io.nexus.api.consensus;
 
+import io.nexus.statemachine.codec.CommandCodec;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand.Retry;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * were given up. Thread-safe.
  */
 final class RoutedCommand implements Attempt.Answers {
+    /** An attempt that states its age is proposed within this time or not at all, and the age includes this time. */
+    private static final long AGED_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final long submittedNanos = System.nanoTime();
     private final int segment;
     private final Envelope envelope;
     private final byte[] encoded;
@@ -89,14 +99,30 @@ final class RoutedCommand implements Attempt.Answers {
      * The next attempt counts from now on; only called where none does.
      *
      * @param isOwner the node is believed to be the owner; otherwise it is a member that may know
+     * @param featureLevel supplies the cluster's level; asked only for a retry
      */
-    Attempt attempt(@Nullable String nodeId, boolean isOwner) {
-        Attempt attempt = new Attempt(segment, envelope, encoded, answerByNanos, this);
+    Attempt attempt(@Nullable String nodeId, boolean isOwner, IntSupplier featureLevel) {
+        Command command = envelope.command();
+        boolean statesAge = command instanceof Retry
+                || (perhapsApplied
+                        && Retry.dependsOnWindow(command)
+                        && featureLevel.getAsInt() >= FeatureLevel.LEVEL_1);
+        Attempt attempt = statesAge ? agedAttempt() : new Attempt(segment, envelope, encoded, answerByNanos, this);
         target = nodeId;
         owner = isOwner ? nodeId : null;
         tries++;
         current.set(attempt);
         return attempt;
+    }
+
+    /** The engine rejects this attempt if it may have forgotten an earlier one. */
+    private Attempt agedAttempt() {
+        long now = System.nanoTime();
+        long proposeBy = now + Math.min(answerByNanos - now, AGED_ATTEMPT_NANOS);
+        long ageMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, proposeBy - submittedNanos));
+        Retry retry = Retry.of(envelope.command(), ageMillis);
+        return new Attempt(
+                segment, new Envelope(envelope.commandId(), retry), CommandCodec.encode(retry), proposeBy, this);
     }
 
     void pauseUntil(long nanos) {

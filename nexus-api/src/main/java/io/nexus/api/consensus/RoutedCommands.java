@@ -4,6 +4,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,7 @@ final class RoutedCommands implements CommandRouter, RoutedCommand.Listener {
 
     private final AtomicInteger count = new AtomicInteger();
     private volatile boolean stopping;
+    private volatile IntSupplier clusterLevel = () -> FeatureLevel.BASE;
 
     /**
      * @param pendingMax commands of this node's callers that are not decided
@@ -125,6 +128,11 @@ final class RoutedCommands implements CommandRouter, RoutedCommand.Listener {
         return now + Math.min(left, FAR_NANOS);
     }
 
+    /** From feature level 1 on, a retry states the age of its first attempt. */
+    void clusterLevel(IntSupplier level) {
+        clusterLevel = level;
+    }
+
     /** From now on nothing new is taken; what is pending goes on. */
     void stop() {
         stopping = true;
@@ -150,7 +158,7 @@ final class RoutedCommands implements CommandRouter, RoutedCommand.Listener {
             lastOwners.put(segment, owner);
         }
         String target = target(command, owner);
-        Attempt attempt = command.attempt(target, target != null && target.equals(owner));
+        Attempt attempt = command.attempt(target, target != null && target.equals(owner), clusterLevel);
         if (target == null) {
             attempt.refused(Refusal.of(SubmitFailure.NOT_LEADER));
         } else if (!target.equals(selfId)) {

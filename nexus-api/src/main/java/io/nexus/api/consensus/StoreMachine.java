@@ -25,6 +25,11 @@ record StoreMachine(StoreStateMachine machine) implements GroupMachines.Machine 
     }
 
     @Override
+    public long dedupWindowMillis(long nowMillis) {
+        return machine.engine().dedupWindowMillis(nowMillis);
+    }
+
+    @Override
     public void renew() {
         machine.renew();
     }

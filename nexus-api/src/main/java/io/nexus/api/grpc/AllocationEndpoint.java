@@ -2,6 +2,7 @@ package io.nexus.api.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.service.AllocationService;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.LookupService;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
@@ -33,40 +34,54 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
     public void allocate(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
-                observer, () -> allocations.allocate(ProtoMapper.request(request), deadline), ProtoMapper::response);
+                observer,
+                () -> allocations.allocate(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void offer(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(observer, () -> allocations.offer(ProtoMapper.request(request), deadline), ProtoMapper::response);
+        Calls.answer(
+                observer,
+                () -> allocations.offer(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void confirm(ConfirmRequest request, StreamObserver<RenewResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
-                observer, () -> allocations.confirm(ProtoMapper.request(request), deadline), ProtoMapper::response);
+                observer,
+                () -> allocations.confirm(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void decline(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
-                observer, () -> allocations.decline(ProtoMapper.request(request), deadline), ProtoMapper::response);
+                observer,
+                () -> allocations.decline(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void release(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
-                observer, () -> allocations.release(ProtoMapper.request(request), deadline), ProtoMapper::response);
+                observer,
+                () -> allocations.release(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
+                ProtoMapper::response);
     }
 
     @Override
     public void renew(RenewRequest request, StreamObserver<RenewResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(observer, () -> allocations.renew(ProtoMapper.request(request), deadline), ProtoMapper::response);
+        Calls.answer(
+                observer,
+                () -> allocations.renew(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
+                ProtoMapper::response);
     }
 
     @Override
@@ -74,7 +89,11 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> allocations.releaseAll(request.getSubscriberId(), orNull(request.getPoolId()), deadline),
+                () -> allocations.releaseAll(
+                        request.getSubscriberId(),
+                        orNull(request.getPoolId()),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 ProtoMapper::response);
     }
 
@@ -84,7 +103,11 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
         Calls.answer(
                 observer,
                 () -> allocations.renewAll(
-                        request.getSubscriberId(), orNull(request.getPoolId()), request.getTtlSeconds(), deadline),
+                        request.getSubscriberId(),
+                        orNull(request.getPoolId()),
+                        request.getTtlSeconds(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 all -> RenewAllResponse.newBuilder()
                         .addAllRenewed(all.stream().map(ProtoMapper::response).toList())
                         .build());

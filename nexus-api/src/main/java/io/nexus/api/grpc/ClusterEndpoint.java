@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.cluster.HardSettings;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.ClusterService;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.MembershipService;
 import io.nexus.api.service.MembershipService.Marked;
 import io.nexus.api.v1.ClusterServiceGrpc;
@@ -87,7 +88,10 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> membership.createToken(request.getTtlSeconds(), deadline),
+                () -> membership.createToken(
+                        request.getTtlSeconds(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 issued -> CreateJoinTokenResponse.newBuilder()
                         .setToken(issued.token())
                         .setExpiresAtMs(issued.expiresMillis())
@@ -99,7 +103,11 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> membership.drain(request.getNode(), request.getUndo(), deadline),
+                () -> membership.drain(
+                        request.getNode(),
+                        request.getUndo(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 ClusterEndpoint::change);
     }
 
@@ -108,14 +116,22 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> membership.leave(request.getNode(), request.getUndo(), deadline),
+                () -> membership.leave(
+                        request.getNode(),
+                        request.getUndo(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 ClusterEndpoint::change);
     }
 
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<NodeChange> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(observer, () -> membership.remove(request.getNode(), deadline), ClusterEndpoint::change);
+        Calls.answer(
+                observer,
+                () -> membership.remove(
+                        request.getNode(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
+                ClusterEndpoint::change);
     }
 
     private static NodeChange change(Marked marked) {

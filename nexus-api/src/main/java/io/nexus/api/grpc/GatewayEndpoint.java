@@ -19,7 +19,12 @@ public final class GatewayEndpoint extends GatewayServiceGrpc.GatewayServiceImpl
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> gateways.release(request.getGatewayId(), request.getPoolId(), request.getRequestId(), deadline),
+                () -> gateways.release(
+                        request.getGatewayId(),
+                        request.getPoolId(),
+                        request.getRequestId(),
+                        request.getRetryAgeMs(),
+                        deadline),
                 QueryMapper::response);
     }
 }

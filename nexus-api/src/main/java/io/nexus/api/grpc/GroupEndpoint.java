@@ -3,6 +3,7 @@ package io.nexus.api.grpc;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.service.GroupService;
 import io.nexus.api.service.GroupService.GroupView;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.PoolService;
 import io.nexus.api.v1.CreateGroupRequest;
 import io.nexus.api.v1.DeleteGroupRequest;
@@ -31,7 +32,11 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> groups.create(request.getId(), request.getPoolsList(), deadline),
+                () -> groups.create(
+                        request.getId(),
+                        request.getPoolsList(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 CatalogueMapper::written);
     }
 
@@ -71,7 +76,12 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
         int revision = request.hasIfRevision() ? request.getIfRevision() : ANY;
         Calls.answer(
                 observer,
-                () -> groups.update(request.getId(), request.getPoolsList(), revision, deadline),
+                () -> groups.update(
+                        request.getId(),
+                        request.getPoolsList(),
+                        revision,
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 CatalogueMapper::written);
     }
 
@@ -80,7 +90,8 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> groups.delete(request.getId(), deadline),
+                () -> groups.delete(
+                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
                 token -> DeleteGroupResponse.newBuilder()
                         .setToken(token.encode())
                         .build());

@@ -1,6 +1,7 @@
 package io.nexus.api.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.IspService;
 import io.nexus.api.v1.DeleteIspRequest;
 import io.nexus.api.v1.DeleteIspResponse;
@@ -28,6 +29,7 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
                 () -> isps.put(
                         CatalogueMapper.request(request.getIsp()),
                         request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         deadline),
                 written -> PutIspResponse.newBuilder()
                         .setIsp(CatalogueMapper.isp(written.entry()))
@@ -72,6 +74,7 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
                 () -> isps.delete(
                         request.getId(),
                         request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null,
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         deadline),
                 token -> DeleteIspResponse.newBuilder().setToken(token.encode()).build());
     }

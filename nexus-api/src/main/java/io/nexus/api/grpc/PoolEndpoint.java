@@ -1,6 +1,7 @@
 package io.nexus.api.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.LookupService;
 import io.nexus.api.service.PoolReader;
 import io.nexus.api.service.PoolService;
@@ -34,7 +35,11 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> pools.create(ProtoMapper.request(request.getSpec()), request.getNode(), deadline),
+                () -> pools.create(
+                        ProtoMapper.request(request.getSpec()),
+                        request.getNode(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 created -> PoolMapper.written(created.pool(), created.token()));
     }
 
@@ -68,7 +73,10 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> pools.update(PoolMapper.request(request), deadline),
+                () -> pools.update(
+                        PoolMapper.request(request),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 changed -> PoolMapper.written(changed.pool(), changed.token()));
     }
 
@@ -77,7 +85,10 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> pools.reserve(PoolMapper.request(request), deadline),
+                () -> pools.reserve(
+                        PoolMapper.request(request),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 reserved -> PoolMapper.changed(reserved.changed(), reserved.token()));
     }
 
@@ -86,7 +97,11 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> pools.unreserve(request.getPoolId(), request.getIp(), deadline),
+                () -> pools.unreserve(
+                        request.getPoolId(),
+                        request.getIp(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
                 done -> PoolMapper.changed(done.changed(), done.token()));
     }
 
@@ -105,7 +120,8 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         long deadline = DeadlineInterceptor.deadlineNanos();
         Calls.answer(
                 observer,
-                () -> pools.delete(request.getId(), deadline),
+                () -> pools.delete(
+                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
                 token ->
                         DeletePoolResponse.newBuilder().setToken(token.encode()).build());
     }

@@ -42,27 +42,45 @@ final class StreamedCalls {
         return switch (call.getRequestCase()) {
             case ALLOCATE ->
                 allocations
-                        .allocate(ProtoMapper.request(call.getAllocate()), deadline)
+                        .allocate(
+                                ProtoMapper.request(call.getAllocate()),
+                                call.getAllocate().getRetryAgeMs(),
+                                deadline)
                         .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
             case OFFER ->
                 allocations
-                        .offer(ProtoMapper.request(call.getOffer()), deadline)
+                        .offer(
+                                ProtoMapper.request(call.getOffer()),
+                                call.getOffer().getRetryAgeMs(),
+                                deadline)
                         .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
             case CONFIRM ->
                 allocations
-                        .confirm(ProtoMapper.request(call.getConfirm()), deadline)
+                        .confirm(
+                                ProtoMapper.request(call.getConfirm()),
+                                call.getConfirm().getRetryAgeMs(),
+                                deadline)
                         .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
             case RENEW ->
                 allocations
-                        .renew(ProtoMapper.request(call.getRenew()), deadline)
+                        .renew(
+                                ProtoMapper.request(call.getRenew()),
+                                call.getRenew().getRetryAgeMs(),
+                                deadline)
                         .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
             case RELEASE ->
                 allocations
-                        .release(ProtoMapper.request(call.getRelease()), deadline)
+                        .release(
+                                ProtoMapper.request(call.getRelease()),
+                                call.getRelease().getRetryAgeMs(),
+                                deadline)
                         .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
             case DECLINE ->
                 allocations
-                        .decline(ProtoMapper.request(call.getDecline()), deadline)
+                        .decline(
+                                ProtoMapper.request(call.getDecline()),
+                                call.getDecline().getRetryAgeMs(),
+                                deadline)
                         .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
             case LOOKUP_BY_SUBSCRIBER -> bySubscriber(call.getLookupBySubscriber(), deadline);
             case LOOKUP_BY_IP -> byAddress(call.getLookupByIp(), deadline);

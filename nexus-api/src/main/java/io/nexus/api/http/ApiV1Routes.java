@@ -9,6 +9,7 @@ import io.nexus.api.grpc.PoolMapper;
 import io.nexus.api.service.AllocationService;
 import io.nexus.api.service.ClusterService;
 import io.nexus.api.service.ClusterService.NodeStatus;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.LookupService;
 import io.nexus.api.service.LookupService.Found;
 import io.nexus.api.service.PoolReader;
@@ -86,16 +87,18 @@ final class ApiV1Routes {
         JsonFields body = exchange.body();
         Requests.NewPool request = JsonRequests.pool(body.text("id"), body);
         String node = body.text("node");
+        Idempotency idempotency = exchange.idempotency(body);
         body.refuseOthers(ApiV1Json.POOL_STATE);
-        exchange.answer(pools.create(request, node, exchange.deadlineNanos()), created -> {
+        exchange.answer(pools.create(request, node, idempotency, exchange.deadlineNanos()), created -> {
             exchange.token(created.token());
             exchange.json(created.created() ? 201 : 200, ApiV1Json.pool(created.pool()));
         });
     }
 
     private void updatePool(Exchange exchange) {
-        Requests.PoolChange change = JsonRequests.change(exchange.path("id"), exchange.body());
-        exchange.answer(pools.update(change, exchange.deadlineNanos()), changed -> {
+        JsonFields body = exchange.body();
+        Requests.PoolChange change = JsonRequests.change(exchange.path("id"), body);
+        exchange.answer(pools.update(change, exchange.idempotency(body), exchange.deadlineNanos()), changed -> {
             exchange.token(changed.token());
             exchange.json(200, ApiV1Json.pool(changed.pool()));
         });
@@ -108,7 +111,7 @@ final class ApiV1Routes {
     }
 
     private void deletePool(Exchange exchange) {
-        exchange.answer(pools.delete(exchange.path("id"), exchange.deadlineNanos()), token -> {
+        exchange.answer(pools.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
             exchange.token(token);
             exchange.empty(204);
         });
@@ -123,25 +126,29 @@ final class ApiV1Routes {
     }
 
     private void reserve(Exchange exchange) {
-        Requests.Reserve request = JsonRequests.reserve(exchange.path("id"), exchange.body());
-        exchange.answer(pools.reserve(request, exchange.deadlineNanos()), reserved -> {
+        JsonFields body = exchange.body();
+        Requests.Reserve request = JsonRequests.reserve(exchange.path("id"), body);
+        exchange.answer(pools.reserve(request, exchange.idempotency(body), exchange.deadlineNanos()), reserved -> {
             exchange.token(reserved.token());
             exchange.json(reserved.changed() ? 201 : 200, ProtoJson.of(PoolMapper.reservation(reserved.reservation())));
         });
     }
 
     private void unreserve(Exchange exchange) {
-        exchange.answer(pools.unreserve(exchange.path("id"), exchange.path("ip"), exchange.deadlineNanos()), done -> {
-            exchange.token(done.token());
-            exchange.empty(204);
-        });
+        exchange.answer(
+                pools.unreserve(
+                        exchange.path("id"), exchange.path("ip"), exchange.idempotency(), exchange.deadlineNanos()),
+                done -> {
+                    exchange.token(done.token());
+                    exchange.empty(204);
+                });
     }
 
     /* --------------- allocations --------------- */
 
     private void allocate(Exchange exchange) {
         Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl", "prefix");
-        exchange.answer(allocations.allocate(request, exchange.deadlineNanos()), granted -> {
+        exchange.answer(allocations.allocate(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), granted -> {
             exchange.token(granted.token());
             exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.holding(), pools::owner));
         });
@@ -149,7 +156,7 @@ final class ApiV1Routes {
 
     private void offer(Exchange exchange) {
         Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl", "prefix");
-        exchange.answer(allocations.offer(request, exchange.deadlineNanos()), granted -> {
+        exchange.answer(allocations.offer(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), granted -> {
             exchange.token(granted.token());
             exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.holding(), pools::owner));
         });
@@ -157,15 +164,16 @@ final class ApiV1Routes {
 
     private void confirm(Exchange exchange) {
         Requests.Confirm request = JsonRequests.confirm(exchange.path("subscriber"), exchange.body(), "ttl");
-        exchange.answer(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
-            exchange.token(confirmed.token());
-            exchange.json(200, ApiV1Json.allocation(confirmed.holding(), pools::owner));
-        });
+        exchange.answer(
+                allocations.confirm(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), confirmed -> {
+                    exchange.token(confirmed.token());
+                    exchange.json(200, ApiV1Json.allocation(confirmed.holding(), pools::owner));
+                });
     }
 
     private void decline(Exchange exchange) {
         Requests.Release request = JsonRequests.release(exchange.path("subscriber"), exchange.body());
-        exchange.answer(allocations.decline(request, exchange.deadlineNanos()), declined -> {
+        exchange.answer(allocations.decline(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), declined -> {
             exchange.token(declined.token());
             exchange.empty(204);
         });
@@ -215,13 +223,17 @@ final class ApiV1Routes {
     }
 
     private void releaseAllocation(Exchange exchange) {
-        exchange.refuseParametersBut("pool_id", "request_id", "generation", "gateway_id", "duid", "iaid");
+        exchange.refuseParametersBut("pool_id", "request_id", "generation", "gateway_id", "duid", "iaid", "all");
         Requests.Release one = JsonRequests.release(exchange);
         long deadline = exchange.deadlineNanos();
         exchange.answer(
                 one != null
-                        ? allocations.release(one, deadline)
-                        : allocations.releaseAll(exchange.path("subscriber"), exchange.query("pool_id"), deadline),
+                        ? allocations.release(one, exchange.retryAgeMillis(), deadline)
+                        : allocations.releaseAll(
+                                exchange.path("subscriber"),
+                                exchange.query("pool_id"),
+                                exchange.idempotency(),
+                                deadline),
                 released -> {
                     exchange.token(released.token());
                     exchange.empty(204);
@@ -230,10 +242,15 @@ final class ApiV1Routes {
 
     private void renewAllocation(Exchange exchange) {
         exchange.refuseParametersBut("pool_id");
-        long ttl = exchange.optionalBody().whole("ttl");
+        JsonFields body = exchange.optionalBody();
+        long ttl = body.whole("ttl");
         exchange.answer(
                 allocations.renewAll(
-                        exchange.path("subscriber"), exchange.query("pool_id"), ttl, exchange.deadlineNanos()),
+                        exchange.path("subscriber"),
+                        exchange.query("pool_id"),
+                        ttl,
+                        exchange.idempotency(body),
+                        exchange.deadlineNanos()),
                 renewed -> {
                     if (renewed.isEmpty()) {
                         exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "it was released in the meantime"));

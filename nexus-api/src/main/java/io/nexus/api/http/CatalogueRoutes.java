@@ -8,6 +8,7 @@ import io.nexus.api.grpc.CatalogueMapper;
 import io.nexus.api.service.CatalogueServices;
 import io.nexus.api.service.GroupService;
 import io.nexus.api.service.GroupService.GroupView;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.IspService;
 import io.nexus.statemachine.model.IspEntry;
 import java.util.List;
@@ -61,9 +62,10 @@ final class CatalogueRoutes {
         JsonFields body = exchange.body();
         String id = body.text("id");
         List<String> pools = body.texts("pools");
+        Idempotency idempotency = exchange.idempotency(body);
         body.refuseOthers(GROUP_SHOWN);
         exchange.answer(
-                groups.create(id, pools, exchange.deadlineNanos()),
+                groups.create(id, pools, idempotency, exchange.deadlineNanos()),
                 created -> written(exchange, created.changed() ? 201 : 200, created));
     }
 
@@ -83,9 +85,15 @@ final class CatalogueRoutes {
         Integer revision = revision(exchange);
         JsonFields body = exchange.body();
         List<String> pools = body.texts("pools");
+        Idempotency idempotency = exchange.idempotency(body);
         body.refuseOthers(GROUP_SHOWN);
         exchange.answer(
-                groups.update(exchange.path("id"), pools, revision == null ? ANY : revision, exchange.deadlineNanos()),
+                groups.update(
+                        exchange.path("id"),
+                        pools,
+                        revision == null ? ANY : revision,
+                        idempotency,
+                        exchange.deadlineNanos()),
                 changed -> written(exchange, 200, changed));
     }
 
@@ -94,7 +102,7 @@ final class CatalogueRoutes {
             throw Problem.field("If-Match", "is not possible here: a group is deleted whatever its revision")
                     .exception();
         }
-        exchange.answer(groups.delete(exchange.path("id"), exchange.deadlineNanos()), token -> {
+        exchange.answer(groups.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
             exchange.token(token);
             exchange.empty(204);
         });
@@ -138,18 +146,21 @@ final class CatalogueRoutes {
                 body.texts("pools"),
                 body.texts("dns"),
                 body.textByName("radius_attributes"));
+        Idempotency idempotency = exchange.idempotency(body);
         body.refuseOthers(ISP_SHOWN);
-        exchange.answer(isps.put(request, revision(exchange), exchange.deadlineNanos()), written -> {
+        exchange.answer(isps.put(request, revision(exchange), idempotency, exchange.deadlineNanos()), written -> {
             exchange.token(written.token());
             exchange.json(written.created() ? 201 : 200, json(exchange, written.entry()));
         });
     }
 
     private void deleteIsp(Exchange exchange) {
-        exchange.answer(isps.delete(exchange.path("id"), revision(exchange), exchange.deadlineNanos()), token -> {
-            exchange.token(token);
-            exchange.empty(204);
-        });
+        exchange.answer(
+                isps.delete(exchange.path("id"), revision(exchange), exchange.idempotency(), exchange.deadlineNanos()),
+                token -> {
+                    exchange.token(token);
+                    exchange.empty(204);
+                });
     }
 
     private static ObjectNode json(Exchange exchange, IspEntry entry) {

@@ -8,6 +8,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.LookupService.Found;
 import io.nexus.api.service.Lookups.AsOf;
 import io.nexus.api.service.Requests;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Exchange {
     static final String TOKEN = "X-Nexus-Token";
     static final String STALENESS = "X-Nexus-Staleness-Ms";
+    static final String RETRY_AGE = "X-Nexus-Retry-Age-Ms";
     static final String POSITION = "X-Nexus-Position";
     /** Attribute of a request that was not served. */
     static final String REASON = "nexus.reason";
@@ -164,6 +166,28 @@ final class Exchange {
         }
         String token = parameter == null ? header : parameter;
         return new Requests.Freshness(token == null ? "" : token, whole("max_staleness_ms"), flag("owner"));
+    }
+
+    /** The time since the caller sent its first attempt; 0 if the header {@value #RETRY_AGE} is missing. */
+    long retryAgeMillis() {
+        String header = context.header(RETRY_AGE);
+        if (header != null && !header.matches("[0-9]{1,18}")) {
+            throw Problem.field(RETRY_AGE, "must be a whole number of milliseconds, 0 or more")
+                    .exception();
+        }
+        return header == null ? 0 : Long.parseLong(header);
+    }
+
+    /** For a request without a body: the request id is the parameter {@code request_id}. */
+    Idempotency idempotency() {
+        refuseEmpty("request_id");
+        String requestId = query("request_id");
+        return Idempotency.of(requestId == null ? "" : requestId, retryAgeMillis());
+    }
+
+    /** For a request with a body: the request id is the field {@code request_id}. */
+    Idempotency idempotency(JsonFields body) {
+        return Idempotency.of(body.text("request_id"), retryAgeMillis());
     }
 
     /** What {@link LookupShortcut} began to look up; null: nothing. */

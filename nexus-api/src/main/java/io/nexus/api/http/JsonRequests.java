@@ -70,12 +70,18 @@ final class JsonRequests {
 
     /** The end of one holding, as a query says it; null if it says nothing that tells one from others of the subscriber. */
     static Requests.@Nullable Release release(Exchange exchange) {
+        if (exchange.flag("all")) {
+            exchange.refuseParametersBut("all", "pool_id", "request_id");
+            return null;
+        }
         if (TELLING_ONE.stream().allMatch(name -> exchange.query(name) == null)) {
             return null;
         }
         String poolId = exchange.query("pool_id");
         if (poolId == null) {
-            throw Problem.field("pool_id", "is needed with request_id, generation, gateway_id, duid and iaid")
+            throw Problem.field(
+                            "pool_id",
+                            "is needed with request_id, generation, gateway_id, duid and iaid; to release everything under a request_id, add all=true")
                     .exception();
         }
         return new Requests.Release(
@@ -139,6 +145,7 @@ final class JsonRequests {
                         default -> name;
                     });
         }
+        fields.remove("request_id");
         return new Requests.PoolChange(pool(id, body), fields);
     }
 

@@ -181,7 +181,12 @@ final class QueryRoutes {
         String requestId = body.given("request_id");
         body.refuseOthers(Set.of());
         exchange.answer(
-                gateways.release(exchange.path("gateway"), poolId, requestId, exchange.deadlineNanos()),
+                gateways.release(
+                        exchange.path("gateway"),
+                        poolId,
+                        requestId,
+                        exchange.retryAgeMillis(),
+                        exchange.deadlineNanos()),
                 released -> exchange.json(200, ProtoJson.of(QueryMapper.response(released))));
     }
 }

@@ -30,7 +30,7 @@ final class SeedRoutes {
 
     private void allocate(Exchange exchange) {
         Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.answer(allocations.allocate(request, exchange.deadlineNanos()), granted -> {
+        exchange.answer(allocations.allocate(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), granted -> {
             exchange.token(granted.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
         });
@@ -38,7 +38,7 @@ final class SeedRoutes {
 
     private void offer(Exchange exchange) {
         Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.answer(allocations.offer(request, exchange.deadlineNanos()), granted -> {
+        exchange.answer(allocations.offer(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), granted -> {
             exchange.token(granted.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
         });
@@ -47,16 +47,17 @@ final class SeedRoutes {
     private void confirm(Exchange exchange) {
         JsonFields body = exchange.body();
         Requests.Confirm request = JsonRequests.confirm(body.text("subscriber_id"), body, "ttl_seconds");
-        exchange.answer(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
-            exchange.token(confirmed.token());
-            exchange.json(200, ProtoJson.of(ProtoMapper.response(confirmed)));
-        });
+        exchange.answer(
+                allocations.confirm(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), confirmed -> {
+                    exchange.token(confirmed.token());
+                    exchange.json(200, ProtoJson.of(ProtoMapper.response(confirmed)));
+                });
     }
 
     private void decline(Exchange exchange) {
         JsonFields body = exchange.body();
         Requests.Release request = JsonRequests.release(body.text("subscriber_id"), body);
-        exchange.answer(allocations.decline(request, exchange.deadlineNanos()), declined -> {
+        exchange.answer(allocations.decline(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), declined -> {
             exchange.token(declined.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(declined)));
         });
@@ -65,7 +66,7 @@ final class SeedRoutes {
     private void release(Exchange exchange) {
         JsonFields body = exchange.body();
         Requests.Release request = JsonRequests.release(body.text("subscriber_id"), body);
-        exchange.answer(allocations.release(request, exchange.deadlineNanos()), released -> {
+        exchange.answer(allocations.release(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), released -> {
             exchange.token(released.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(released)));
         });
@@ -83,7 +84,7 @@ final class SeedRoutes {
                 body.whole("generation"),
                 body.text("gateway_id"),
                 body.text("circuit_id"));
-        exchange.answer(allocations.renew(request, exchange.deadlineNanos()), renewed -> {
+        exchange.answer(allocations.renew(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), renewed -> {
             exchange.token(renewed.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(renewed)));
         });

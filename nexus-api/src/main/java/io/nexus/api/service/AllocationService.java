@@ -19,16 +19,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Allocate, offer and confirm, renew, release and decline. Thread-safe, never blocks; futures fail with {@link ProblemException} and complete on a
- * thread of the router or an event loop. Deadlines are of {@link System#nanoTime}.
+ * thread of the router or an event loop. Deadlines are of {@link System#nanoTime}. {@link Idempotency#of} explains
+ * {@code retryAgeMillis}.
  */
 public final class AllocationService {
     /** Stands for all pools that this node does not know: ids that callers make up must not fill the labels. */
@@ -36,6 +39,14 @@ public final class AllocationService {
 
     private static final Demand OWNERS = new Demand(null, 0, true);
 
+    private static final int META = 0;
+
+    /** The last one: the first attempt of this request was about an earlier allocation. */
+    private static final Set<Reason> GONE =
+            Set.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED, Reason.REQUEST_ID_REUSED);
+
+    private final CommandRouter router;
+    private final TargetPins pins;
     private final PoolFinder finder;
     private final PoolCommands commands;
     private final CommandIds ids;
@@ -46,6 +57,8 @@ public final class AllocationService {
     private final Meters meters;
 
     public AllocationService(Ports ports) {
+        this.router = ports.router;
+        this.pins = new TargetPins(router);
         this.finder = ports.finder;
         this.groups = ports.groups;
         this.ids = ports.ids;
@@ -89,18 +102,30 @@ public final class AllocationService {
     public record Released(List<Holding> holdings, @Nullable Token token) {}
 
     public CompletableFuture<Granted> allocate(Requests.Allocate request, long deadlineNanos) {
+        return allocate(request, 0, deadlineNanos);
+    }
+
+    public CompletableFuture<Granted> allocate(Requests.Allocate request, long retryAgeMillis, long deadlineNanos) {
         long ttl = request.ttlSeconds();
-        return give(request, false, () -> RequestRules.ttl(ttl, request.type()), deadlineNanos);
+        return give(request, false, () -> RequestRules.ttl(ttl, request.type()), retryAgeMillis, deadlineNanos);
     }
 
     /** Gives something that ends by itself unless it is confirmed; the request's time is that of the offer. */
     public CompletableFuture<Granted> offer(Requests.Allocate request, long deadlineNanos) {
+        return offer(request, 0, deadlineNanos);
+    }
+
+    public CompletableFuture<Granted> offer(Requests.Allocate request, long retryAgeMillis, long deadlineNanos) {
         long ttl = request.ttlSeconds();
-        return give(request, true, () -> RequestRules.offerTtl(ttl, request.type()), deadlineNanos);
+        return give(request, true, () -> RequestRules.offerTtl(ttl, request.type()), retryAgeMillis, deadlineNanos);
     }
 
     private CompletableFuture<Granted> give(
-            Requests.Allocate request, boolean isOffer, LongSupplier checkedTtl, long deadlineNanos) {
+            Requests.Allocate request,
+            boolean isOffer,
+            LongSupplier checkedTtl,
+            long retryAgeMillis,
+            long deadlineNanos) {
         long startNanos = System.nanoTime();
         return guarded(() -> {
                     Identity owner = RequestRules.identity(request.subscriber(), request.duid(), request.iaid());
@@ -109,36 +134,57 @@ public final class AllocationService {
                     long ttl = checkedTtl.getAsLong();
                     Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
                     int length = RequestRules.length(request.prefixLength());
-                    String requestId = RequestRules.requestId(request.requestId());
-                    long commandId = ids.of(isOffer ? "offer" : "allocate", owner.subscriber(), requestId);
-                    GroupWish wish = new GroupWish(
-                            owner, mac, request.ip(), request.type(), ttl, isOffer, attachment, length, commandId);
-                    return groups.find(poolId, deadlineNanos)
-                            .thenCompose(group -> group.isPresent()
-                                    ? groupCalls.give(group.get(), wish, deadlineNanos)
-                                    : give(poolId, wish, deadlineNanos));
+                    Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
+                    String kind = isOffer ? "offer" : "allocate";
+                    return groups.find(poolId, deadlineNanos).thenCompose(group -> {
+                        // A home's receipts are not tied to a group, so the id must tell groups and identities apart.
+                        long commandId = group.isPresent() && idempotency.hasReceipts(router)
+                                ? ids.ofHolding(kind, poolId, owner, idempotency.requestId())
+                                : ids.of(kind, owner.subscriber(), idempotency.requestId());
+                        GroupWish wish = new GroupWish(
+                                owner,
+                                mac,
+                                request.ip(),
+                                request.type(),
+                                ttl,
+                                isOffer,
+                                attachment,
+                                length,
+                                commandId,
+                                idempotency);
+                        return group.isPresent()
+                                ? groupCalls.give(group.get(), wish, deadlineNanos)
+                                : give(poolId, wish, deadlineNanos);
+                    });
                 })
                 .whenComplete((granted, thrown) -> measure(request.poolId(), startNanos, granted, thrown));
     }
 
     private CompletableFuture<Granted> give(String poolId, GroupWish wish, long deadlineNanos) {
-        return commands.submit(poolId, wish.commandId(), wish::command, deadlineNanos)
+        return commands.submit(poolId, wish.commandId(), wish.idempotency(), wish::command, deadlineNanos)
                 .thenApply(done -> new Granted(one(done), done.outcome().changed(), done.token()));
     }
 
     public CompletableFuture<Renewed> confirm(Requests.Confirm request, long deadlineNanos) {
+        return confirm(request, 0, deadlineNanos);
+    }
+
+    public CompletableFuture<Renewed> confirm(Requests.Confirm request, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
             Identity owner = RequestRules.identity(request.subscriber(), request.duid(), request.iaid());
             String poolId = RequestRules.pool("pool_id", request.poolId());
             long ttl = RequestRules.ttl(request.ttlSeconds(), request.type());
             Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
-            long commandId = ids.ofHolding("confirm", poolId, owner, RequestRules.requestId(request.requestId()));
+            Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
+            long commandId = ids.ofHolding("confirm", poolId, owner, idempotency.requestId());
             return groups.find(poolId, deadlineNanos)
                     .thenCompose(group -> group.isPresent()
-                            ? groupCalls.confirm(group.get(), owner, request, commandId, deadlineNanos)
+                            ? groupCalls.confirm(
+                                    group.get(), owner, request, renewalIds(idempotency, commandId), deadlineNanos)
                             : renewed(
                                     poolId,
                                     commandId,
+                                    idempotency,
                                     pool -> new Command.Confirm(
                                             pool.instance(),
                                             owner,
@@ -151,48 +197,73 @@ public final class AllocationService {
     }
 
     public CompletableFuture<Renewed> renew(Requests.Renew request, long deadlineNanos) {
+        return renew(request, 0, deadlineNanos);
+    }
+
+    public CompletableFuture<Renewed> renew(Requests.Renew request, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
             Identity owner = RequestRules.identity(request.subscriber(), request.duid(), request.iaid());
             String poolId = RequestRules.pool("pool_id", request.poolId());
             long ttl = RequestRules.ttl(request.ttlSeconds(), null);
             int generation = RequestRules.generation(request.generation());
             Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
-            long commandId = ids.ofHolding("renew", poolId, owner, RequestRules.requestId(request.requestId()));
+            Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
+            long commandId = ids.ofHolding("renew", poolId, owner, idempotency.requestId());
             return groups.find(poolId, deadlineNanos)
                     .thenCompose(group -> group.isPresent()
-                            ? groupCalls.renew(group.get(), owner, request, commandId, deadlineNanos)
+                            ? groupCalls.renew(
+                                    group.get(), owner, request, renewalIds(idempotency, commandId), deadlineNanos)
                             : renewed(
                                     poolId,
                                     commandId,
+                                    idempotency,
                                     pool -> new Command.Renew(pool.instance(), owner, ttl, generation, attachment),
                                     deadlineNanos));
         });
     }
 
+    private static GroupCalls.Ids renewalIds(Idempotency idempotency, long commandId) {
+        return new GroupCalls.Ids(idempotency, commandId, CommandIds.after(commandId), false);
+    }
+
     private CompletableFuture<Renewed> renewed(
-            String poolId, long commandId, Function<PoolEntry, Command> command, long deadlineNanos) {
-        return commands.submit(poolId, commandId, command, deadlineNanos)
+            String poolId,
+            long commandId,
+            Idempotency idempotency,
+            Function<PoolEntry, Command> command,
+            long deadlineNanos) {
+        return commands.submitOnce(poolId, commandId, idempotency, command, deadlineNanos)
                 .thenApply(done -> new Renewed(one(done), done.token()));
     }
 
     public CompletableFuture<Released> release(Requests.Release request, long deadlineNanos) {
-        return end(request, false, deadlineNanos);
+        return release(request, 0, deadlineNanos);
+    }
+
+    public CompletableFuture<Released> release(Requests.Release request, long retryAgeMillis, long deadlineNanos) {
+        return end(request, false, retryAgeMillis, deadlineNanos);
     }
 
     public CompletableFuture<Released> decline(Requests.Release request, long deadlineNanos) {
-        return end(request, true, deadlineNanos);
+        return decline(request, 0, deadlineNanos);
     }
 
-    private CompletableFuture<Released> end(Requests.Release request, boolean isDecline, long deadlineNanos) {
+    public CompletableFuture<Released> decline(Requests.Release request, long retryAgeMillis, long deadlineNanos) {
+        return end(request, true, retryAgeMillis, deadlineNanos);
+    }
+
+    private CompletableFuture<Released> end(
+            Requests.Release request, boolean isDecline, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
             Identity owner = RequestRules.identity(request.subscriber(), request.duid(), request.iaid());
             String poolId = RequestRules.pool("pool_id", request.poolId());
             int generation = RequestRules.generation(request.generation());
             String gateway = RequestRules.gateway(request.gateway());
-            String requestId = RequestRules.requestId(request.requestId());
+            Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
+            String requestId = idempotency.requestId();
             String kind = isDecline ? "decline" : "release";
             long commandId = ids.of(kind, owner.subscriber(), requestId);
-            Long question = requestId == null ? null : ids.of("seat to " + kind, owner.subscriber(), requestId);
+
             return groups.find(poolId, deadlineNanos)
                     .thenCompose(group -> group.isPresent()
                             ? groupCalls.end(
@@ -200,11 +271,16 @@ public final class AllocationService {
                                     owner,
                                     request,
                                     isDecline,
-                                    new GroupCalls.Ids(commandId, question),
+                                    new GroupCalls.Ids(
+                                            idempotency,
+                                            commandId,
+                                            ids.of("seat to " + kind, owner.subscriber(), requestId),
+                                            true),
                                     deadlineNanos)
                             : commands.submit(
                                             poolId,
                                             commandId,
+                                            idempotency,
                                             pool -> ending(pool, owner, request.ip(), generation, gateway, isDecline),
                                             deadlineNanos)
                                     .thenApply(done -> new Released(all(done), done.token())));
@@ -228,13 +304,22 @@ public final class AllocationService {
      */
     public CompletableFuture<List<Renewed>> renewAll(
             String subscriber, @Nullable String poolId, long ttlSeconds, long deadlineNanos) {
+        return renewAll(subscriber, poolId, ttlSeconds, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<List<Renewed>> renewAll(
+            String subscriber, @Nullable String poolId, long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             long ttl = RequestRules.ttl(ttlSeconds, null);
-            return held(subscriber, poolId, deadlineNanos)
+            return held("renew all", subscriber, poolId, all -> confirmed(all, poolId), idempotency, deadlineNanos)
                     .thenCompose(allocations -> each(
-                            confirmed(allocations, poolId),
-                            allocation -> new Command.Renew(allocation.instance(), allocation.owner(), ttl),
-                            deadlineNanos))
+                            allocations,
+                            held -> commands.submitOnce(
+                                    held.poolId(),
+                                    ids.ofHolding("renew all", held.poolId(), held.owner(), idempotency.requestId()),
+                                    idempotency,
+                                    pool -> new Command.Renew(held.instance(), held.owner(), ttl),
+                                    deadlineNanos)))
                     .thenApply(all -> all.stream()
                             .map(done -> new Renewed(one(done), done.token()))
                             .toList());
@@ -248,9 +333,19 @@ public final class AllocationService {
      * @param poolId only in this pool; null: in all
      */
     public CompletableFuture<Released> releaseAll(String subscriber, @Nullable String poolId, long deadlineNanos) {
-        return guarded(() -> held(subscriber, poolId, deadlineNanos)
+        return releaseAll(subscriber, poolId, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Released> releaseAll(
+            String subscriber, @Nullable String poolId, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> held("release all", subscriber, poolId, all -> all, idempotency, deadlineNanos)
                 .thenCompose(allocations -> Parts.all(allocations.stream()
-                        .map(allocation -> orGone(allocation, AllocationService::release, deadlineNanos))
+                        .map(held -> orGone(commands.submit(
+                                held.poolId(),
+                                ids.ofHolding("release all", held.poolId(), held.owner(), idempotency.requestId()),
+                                idempotency,
+                                pool -> release(held),
+                                deadlineNanos)))
                         .toList()))
                 .thenApply(all -> new Released(
                         all.stream().flatMap(done -> all(done).stream()).toList(),
@@ -274,23 +369,39 @@ public final class AllocationService {
                 .toList();
     }
 
-    private CompletableFuture<List<Allocation>> held(String subscriber, @Nullable String poolId, long deadlineNanos) {
+    /** A retry gets only those allocations that its first attempt selected. */
+    private CompletableFuture<List<Allocation>> held(
+            String kind,
+            String subscriber,
+            @Nullable String poolId,
+            UnaryOperator<List<Allocation>> select,
+            Idempotency idempotency,
+            long deadlineNanos) {
         String id = RequestRules.subscriber(subscriber);
         String pool = poolId == null ? null : RequestRules.pool("pool_id", poolId);
-        return lookups.bySubscriber(id, pool, OWNERS, deadlineNanos).thenApply(answer -> {
-            if (answer.allocations().isEmpty()) {
-                throw Problem.of(Reason.NO_SUCH_ALLOCATION, "subscriber %s holds nothing", id)
-                        .exception();
-            }
-            return answer.allocations();
+        long pinId = ids.of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());
+        return lookups.bySubscriber(id, pool, OWNERS, deadlineNanos).thenCompose(answer -> {
+            List<Allocation> selected = select.apply(answer.allocations());
+            return pins.retain(META, pinId, idempotency, selected, TargetPins::key, deadlineNanos)
+                    .thenApply(pinned -> {
+                        if (answer.allocations().isEmpty() || (pinned.isEmpty() && !selected.isEmpty())) {
+                            throw Problem.of(
+                                            Reason.NO_SUCH_ALLOCATION,
+                                            "subscriber %s holds nothing%s",
+                                            id,
+                                            selected.isEmpty() ? "" : " that the first attempt found")
+                                    .exception();
+                        }
+                        return pinned;
+                    });
         });
     }
 
-    private CompletableFuture<List<PoolCommands.Done>> each(
-            List<Allocation> allocations, Function<Allocation, Command> command, long deadlineNanos) {
+    private static CompletableFuture<List<PoolCommands.Done>> each(
+            List<Allocation> allocations, Function<Allocation, CompletableFuture<PoolCommands.Done>> command) {
         CompletableFuture<List<PoolCommands.Done>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (Allocation allocation : allocations) {
-            all = all.thenCombine(orGone(allocation, command, deadlineNanos), (list, done) -> {
+            all = all.thenCombine(orGone(command.apply(allocation)), (list, done) -> {
                 done.ifPresent(list::add);
                 return list;
             });
@@ -299,18 +410,14 @@ public final class AllocationService {
     }
 
     /** Empty if it was released, or released and allocated again, by somebody else in the meantime. */
-    private CompletableFuture<Optional<PoolCommands.Done>> orGone(
-            Allocation allocation, Function<Allocation, Command> command, long deadlineNanos) {
-        return commands.submit(allocation.poolId(), ids.next(), pool -> command.apply(allocation), deadlineNanos)
-                .thenApply(Optional::of)
-                .exceptionally(thrown -> {
-                    Problem problem = Problems.of(thrown);
-                    if (problem.reason() != Reason.NO_SUCH_ALLOCATION
-                            && problem.reason() != Reason.GENERATION_CHANGED) {
-                        throw problem.exception();
-                    }
-                    return Optional.empty();
-                });
+    private static CompletableFuture<Optional<PoolCommands.Done>> orGone(CompletableFuture<PoolCommands.Done> part) {
+        return part.thenApply(Optional::of).exceptionally(thrown -> {
+            Problem problem = Problems.of(thrown);
+            if (!GONE.contains(problem.reason())) {
+                throw problem.exception();
+            }
+            return Optional.empty();
+        });
     }
 
     private void measure(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown) {

@@ -40,6 +40,14 @@ public final class CommandIds {
         return ByteBuffer.wrap(digest.digest()).getLong();
     }
 
+    /** The id for the next step of a request, after the step with this id has ended without an effect. */
+    static long after(long commandId) {
+        return ByteBuffer.wrap(sha256().digest(ByteBuffer.allocate(Long.BYTES)
+                        .putLong(commandId)
+                        .array()))
+                .getLong();
+    }
+
     /** For requests of which a subscriber may make several under one request id: one for each holding. */
     long ofHolding(String kind, String poolId, Identity owner, @Nullable String requestId) {
         String which = requestId == null

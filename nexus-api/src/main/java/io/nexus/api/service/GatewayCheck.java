@@ -66,13 +66,15 @@ final class GatewayCheck {
         Function<PoolEntry, Command> reserve = of -> new Command.Reserve(of.instance(), kept, gateways);
         Function<PoolEntry, Command> unreserve = of -> new Command.Unreserve(of.instance(), kept);
         return requireFree(gateway, changed, deadlineNanos)
-                .thenCompose(free -> commands.submit(now.id(), ids.next(), reserve, deadlineNanos))
+                .thenCompose(
+                        free -> commands.submitOnce(now.id(), ids.next(), Idempotency.NONE, reserve, deadlineNanos))
                 .thenCompose(reserved -> GroupPorts.either(
                         change.get(),
-                        done -> commands.submit(now.id(), ids.next(), unreserve, deadlineNanos)
+                        done -> commands.submitOnce(now.id(), ids.next(), Idempotency.NONE, unreserve, deadlineNanos)
                                 .handle((ended, late) -> done),
                         problem -> (REFUSED.contains(problem.reason())
-                                        ? commands.submit(now.id(), ids.next(), unreserve, deadlineNanos)
+                                        ? commands.submitOnce(
+                                                now.id(), ids.next(), Idempotency.NONE, unreserve, deadlineNanos)
                                         : CompletableFuture.completedFuture(null))
                                 .handle((ended, late) -> {
                                     throw problem.exception();

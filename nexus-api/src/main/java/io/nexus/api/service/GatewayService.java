@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Releases everything that was given through a gateway: one command in the log of each pool, so it is atomic in each
@@ -28,6 +27,9 @@ public final class GatewayService {
     /** In one segment. */
     private static final int UNDER_WAY_MAX = 16;
 
+    private static final int META = 0;
+
+    private final TargetPins pins;
     private final PoolDirectory directory;
     private final GroupFinder groups;
     private final PoolCommands commands;
@@ -35,6 +37,7 @@ public final class GatewayService {
 
     public GatewayService(
             PoolDirectory directory, GroupFinder groups, PoolFinder finder, CommandRouter router, CommandIds ids) {
+        this.pins = new TargetPins(router);
         this.directory = directory;
         this.groups = groups;
         this.commands = new PoolCommands(finder, router, ids);
@@ -63,16 +66,37 @@ public final class GatewayService {
      * @param requestId empty: none
      */
     public CompletableFuture<Released> release(String gateway, String poolId, String requestId, long deadlineNanos) {
+        return release(gateway, poolId, requestId, 0, deadlineNanos);
+    }
+
+    /** A retry leaves out pools that were created, or added to the group, after its first attempt. */
+    public CompletableFuture<Released> release(
+            String gateway, String poolId, String requestId, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
             requireGateway(gateway);
-            Call call = new Call(gateway, RequestRules.requestId(requestId), 0, deadlineNanos);
+            Idempotency idempotency = Idempotency.of(requestId, retryAgeMillis);
+            Call call = new Call(gateway, idempotency, 0, deadlineNanos);
+            long pinId = ids.of("pools of gateway release in " + poolId, gateway, idempotency.requestId());
             if (poolId.isEmpty()) {
-                return call.inAll();
+                // Instance numbers only grow, so the highest one stands for all pools that exist.
+                long newest = directory.all().stream()
+                        .mapToLong(PoolEntry::instance)
+                        .max()
+                        .orElse(0);
+                return pins.pin(META, pinId, idempotency, List.of(newest), deadlineNanos)
+                        .thenCompose(first -> call.inAll(first.get(0)));
             }
             String id = RequestRules.pool("pool_id", poolId);
             return groups.find(id, deadlineNanos)
                     .thenCompose(group -> group.isPresent()
-                            ? call.inSome(group.get().pools())
+                            ? pins.retain(
+                                            META,
+                                            pinId,
+                                            idempotency,
+                                            group.get().pools(),
+                                            pool -> ids.of("pool", pool, ""),
+                                            deadlineNanos)
+                                    .thenCompose(call::inSome)
                             : call.in(id).thenApply(List::of))
                     .thenApply(GatewayService::released);
         });
@@ -88,7 +112,7 @@ public final class GatewayService {
     public CompletableFuture<Released> releaseIdle(String gateway, long restartedMillis, long deadlineNanos) {
         return guarded(() -> {
             requireGateway(gateway);
-            return new Call(gateway, null, restartedMillis, deadlineNanos).inAll();
+            return new Call(gateway, Idempotency.NONE, restartedMillis, deadlineNanos).inAll(Long.MAX_VALUE);
         });
     }
 
@@ -108,13 +132,13 @@ public final class GatewayService {
 
     private final class Call {
         private final String gateway;
-        private final @Nullable String requestId;
+        private final Idempotency idempotency;
         private final long idleSinceMillis; // 0: everything
         private final long deadlineNanos;
 
-        Call(String gateway, @Nullable String requestId, long idleSinceMillis, long deadlineNanos) {
+        Call(String gateway, Idempotency idempotency, long idleSinceMillis, long deadlineNanos) {
             this.gateway = gateway;
-            this.requestId = requestId;
+            this.idempotency = idempotency;
             this.idleSinceMillis = idleSinceMillis;
             this.deadlineNanos = deadlineNanos;
         }
@@ -123,9 +147,13 @@ public final class GatewayService {
             if (idleSinceMillis != 0) {
                 return idleIn(poolId, 0);
             }
-            long commandId = ids.of("release gateway in " + poolId, gateway, requestId);
+            long commandId = ids.of("release gateway in " + poolId, gateway, idempotency.requestId());
             return commands.submit(
-                            poolId, commandId, pool -> new ReleaseGateway(pool.instance(), gateway), deadlineNanos)
+                            poolId,
+                            commandId,
+                            idempotency,
+                            pool -> new ReleaseGateway(pool.instance(), gateway),
+                            deadlineNanos)
                     .thenApply(done -> new PoolRelease(poolId, done.outcome().count(), done.token()));
         }
 
@@ -143,8 +171,9 @@ public final class GatewayService {
         }
 
         /** Each segment for itself: one without an owner holds up no other. */
-        CompletableFuture<Released> inAll() {
+        CompletableFuture<Released> inAll(long instanceMax) {
             Map<Integer, List<String>> bySegment = directory.all().stream()
+                    .filter(pool -> pool.instance() <= instanceMax)
                     .collect(Collectors.groupingBy(
                             PoolEntry::segment,
                             TreeMap::new,

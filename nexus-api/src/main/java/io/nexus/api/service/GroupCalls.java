@@ -6,7 +6,6 @@ import io.nexus.api.service.AllocationService.Released;
 import io.nexus.api.service.AllocationService.Renewed;
 import io.nexus.api.service.GroupPorts.Found;
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
@@ -16,6 +15,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -44,16 +44,16 @@ final class GroupCalls {
     }
 
     CompletableFuture<Renewed> renew(
-            GroupEntry group, Identity owner, Requests.Renew request, long commandId, long deadlineNanos) {
+            GroupEntry group, Identity owner, Requests.Renew request, Ids ids, long deadlineNanos) {
         int asked = RequestRules.generation(request.generation());
         Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
         Deed deed = (pool, seat, isHome) -> new Command.Renew(
                 pool.instance(), owner, request.ttlSeconds(), asked == 0 ? seat.causalLength() : asked, attachment);
-        return atSeat(group, owner, commandId, deed, deadlineNanos).thenApply(GroupCalls::renewed);
+        return apply(group, owner, ids, deed, deadlineNanos).thenApply(GroupCalls::renewed);
     }
 
     CompletableFuture<Renewed> confirm(
-            GroupEntry group, Identity owner, Requests.Confirm request, long commandId, long deadlineNanos) {
+            GroupEntry group, Identity owner, Requests.Confirm request, Ids ids, long deadlineNanos) {
         Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
         Deed deed = (pool, seat, isHome) -> {
             Prefix asked = named(request.ip(), pool, seat);
@@ -72,7 +72,7 @@ final class GroupCalls {
                             request.ttlSeconds(),
                             attachment);
         };
-        return atSeat(group, owner, commandId, deed, deadlineNanos).thenApply(GroupCalls::renewed);
+        return apply(group, owner, ids, deed, deadlineNanos).thenApply(GroupCalls::renewed);
     }
 
     /** A request that the caller named, repeated late, must not end what the owner was given since, in whatever pool. */
@@ -91,20 +91,19 @@ final class GroupCalls {
                     ? new Command.Decline(pool.instance(), owner, prefix, generation, request.gateway())
                     : new Command.Release(pool.instance(), owner, prefix, generation, request.gateway());
         };
-        CompletableFuture<PoolCommands.Done> done = commandIds.seat() == null
-                ? atSeat(group, owner, commandIds.deed(), deed, deadlineNanos)
-                : ports.resolve(group, deadlineNanos)
-                        .thenCompose(found -> atToldSeat(found, owner, commandIds, deed, deadlineNanos, 1));
-        return done.thenApply(all ->
-                new Released(List.of(new Holding(all.outcome().allocations().get(0), all.pool())), all.token()));
+        return apply(group, owner, commandIds, deed, deadlineNanos)
+                .thenApply(all -> new Released(
+                        List.of(new Holding(all.outcome().allocations().get(0), all.pool())), all.token()));
     }
 
     /**
-     * The names of a call's two commands.
+     * The command ids of one call.
      *
-     * @param seat of the question to the home; null: the caller did not name the request
+     * @param deed of the command that changes the allocation
+     * @param seat of the question to the home; unused if the call has no request id
+     * @param isEnd a release or a decline: the segment remembers it by itself, and it never goes on without the home
      */
-    record Ids(long deed, @Nullable Long seat) {}
+    record Ids(Idempotency idempotency, long deed, long seat, boolean isEnd) {}
 
     private static Renewed renewed(PoolCommands.Done done) {
         return new Renewed(new Holding(done.outcome().allocations().get(0), done.pool()), done.token());
@@ -123,16 +122,24 @@ final class GroupCalls {
 
     /* --------------- finding the seat --------------- */
 
-    private CompletableFuture<PoolCommands.Done> atSeat(
-            GroupEntry group, Identity owner, long commandId, Deed deed, long deadlineNanos) {
+    /** With a request id the home chooses the allocation and remembers it, so a retry cannot reach a later one. */
+    private CompletableFuture<PoolCommands.Done> apply(
+            GroupEntry group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
         return ports.resolve(group, deadlineNanos)
-                .thenCompose(found -> ports.reader()
-                        .known(found.entry(), owner)
-                        .thenCompose(known -> atKnown(found, owner, known, commandId, deed, deadlineNanos)));
+                .thenCompose(found -> ids.idempotency().requestId() == null
+                        ? atSeat(found, owner, ids, deed, deadlineNanos)
+                        : atToldSeat(found, owner, ids, deed, deadlineNanos, 1));
+    }
+
+    private CompletableFuture<PoolCommands.Done> atSeat(
+            Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
+        return ports.reader()
+                .known(group.entry(), owner)
+                .thenCompose(known -> atKnown(group, owner, known, ids, deed, deadlineNanos));
     }
 
     private CompletableFuture<PoolCommands.Done> atKnown(
-            Found group, Identity owner, GroupReader.Known known, long commandId, Deed deed, long deadlineNanos) {
+            Found group, Identity owner, GroupReader.Known known, Ids ids, Deed deed, long deadlineNanos) {
         Allocation first = known.claimed();
         for (Allocation held : known.held()) {
             PoolEntry pool = group.pool(held.instance());
@@ -140,13 +147,13 @@ final class GroupCalls {
         }
         Allocation tried = first;
         if (tried == null || group.pool(tried.instance()) == null) {
-            return atTold(group, owner, known, null, commandId, deed, deadlineNanos, 1);
+            return atTold(group, owner, known, null, ids, deed, deadlineNanos, 1);
         }
         return GroupPorts.either(
-                perform(group, tried, commandId, deed, deadlineNanos),
+                perform(group, tried, ids, deed, deadlineNanos),
                 CompletableFuture::completedFuture,
                 problem -> GroupPorts.isGone(problem)
-                        ? atTold(group, owner, known, problem, commandId, deed, deadlineNanos, 1)
+                        ? atTold(group, owner, known, problem, ids, deed, deadlineNanos, 1)
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
@@ -156,7 +163,7 @@ final class GroupCalls {
             Identity owner,
             GroupReader.Known known,
             @Nullable Problem before,
-            long commandId,
+            Ids ids,
             Deed deed,
             long deadlineNanos,
             int round) {
@@ -170,55 +177,78 @@ final class GroupCalls {
                                             ? nothing(owner, group.entry().id())
                                             : before)
                                     .exception())
-                            : perform(group, seat, commandId, deed, deadlineNanos);
+                            : perform(group, seat, ids, deed, deadlineNanos);
                 },
                 problem -> problem.reason() == Reason.POOL_CHANGED && round < GroupPorts.ROUNDS_MAX
                         ? ports.again(group.entry(), deadlineNanos)
-                                .thenCompose(now ->
-                                        atTold(now, owner, known, before, commandId, deed, deadlineNanos, round + 1))
+                                .thenCompose(
+                                        now -> atTold(now, owner, known, before, ids, deed, deadlineNanos, round + 1))
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
     /** By the word of the home, which remembers what it said to this request. */
     private CompletableFuture<PoolCommands.Done> atToldSeat(
             Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos, int round) {
-        Long question = ids.seat();
+        Idempotency idempotency = ids.idempotency();
+        long questionDeadline = ids.isEnd() ? deadlineNanos : TargetPins.deadline(idempotency, deadlineNanos);
         return GroupPorts.either(
-                ports.seatOnce(group, owner, question == null ? ids.deed() : question, deadlineNanos),
+                ports.seatOnce(group, owner, ids.seat(), idempotency, questionDeadline),
                 told -> told.seat()
-                        .filter(seat -> group.pool(seat.instance()) != null)
-                        .map(seat -> perform(group, seat, ids.deed(), deed, deadlineNanos))
+                        // A replay stays with its first answer, even if that pool has left the group since.
+                        .filter(seat -> told.isReplay() || group.pool(seat.instance()) != null)
+                        .map(seat -> perform(group, seat, ids, deed, deadlineNanos))
                         .orElseGet(() -> atHeld(group, owner, ids, deed, deadlineNanos)),
-                problem -> problem.reason() == Reason.POOL_CHANGED && round < GroupPorts.ROUNDS_MAX
-                        ? ports.again(group.entry(), deadlineNanos)
-                                .thenCompose(now -> atToldSeat(now, owner, ids, deed, deadlineNanos, round + 1))
-                        : CompletableFuture.failedFuture(problem.exception()));
+                problem -> {
+                    if (problem.reason() == Reason.POOL_CHANGED && round < GroupPorts.ROUNDS_MAX) {
+                        return ports.again(group.entry(), deadlineNanos)
+                                .thenCompose(now -> atToldSeat(now, owner, ids, deed, deadlineNanos, round + 1));
+                    }
+                    return !ids.isEnd() && TargetPins.maySkip(idempotency, problem)
+                            ? atSeat(group, owner, ids, deed, deadlineNanos)
+                            : CompletableFuture.failedFuture(problem.exception());
+                });
     }
 
-    /** What was given without the group; the pool itself recognises the request if it comes again. */
+    /** Finds an allocation that was made without the group. The home pins the choice. */
     private CompletableFuture<PoolCommands.Done> atHeld(
             Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
         return ports.reader()
                 .known(group.entry(), owner)
-                .thenCompose(known -> known.held().stream()
+                .thenApply(known -> known.held().stream()
                         .filter(held -> group.pool(held.instance()) != null)
-                        .findFirst()
-                        .map(held -> perform(group, held, ids.deed(), deed, deadlineNanos))
+                        .toList())
+                .thenCompose(held -> pinFirst(group, held, ids, deadlineNanos))
+                .thenCompose(pinned -> pinned.map(held -> perform(group, held, ids, deed, deadlineNanos))
                         .orElseGet(() -> CompletableFuture.failedFuture(
                                 nothing(owner, group.entry().id()).exception())));
     }
 
+    private CompletableFuture<Optional<Allocation>> pinFirst(
+            Found group, List<Allocation> held, Ids ids, long deadlineNanos) {
+        List<Long> first = held.stream().limit(1).map(TargetPins::key).toList();
+        return new TargetPins(ports.router())
+                .pin(group.entry().home(), CommandIds.after(ids.seat()), ids.idempotency(), first, deadlineNanos)
+                .thenApply(pinned -> held.stream()
+                        .filter(allocation -> pinned.contains(TargetPins.key(allocation)))
+                        .findFirst());
+    }
+
     private CompletableFuture<PoolCommands.Done> perform(
-            Found group, Allocation seat, long commandId, Deed deed, long deadlineNanos) {
+            Found group, Allocation seat, Ids ids, Deed deed, long deadlineNanos) {
         PoolEntry pool = group.pool(seat.instance());
         if (pool == null) {
             return CompletableFuture.failedFuture(
                     nothing(seat.owner(), group.entry().id()).exception());
         }
         Command command = deed.of(pool, seat, group.isHome(pool));
-        boolean isKeep = command instanceof SeatCommand;
-        return ports.commands()
-                .submit(pool.spec().id(), isKeep ? ports.ids().next() : commandId, found -> command, deadlineNanos);
+        Idempotency idempotency = ids.idempotency();
+        // A call without a request id may try a second allocation, and the segment remembers its rejection of the
+        // first.
+        long commandId = idempotency.requestId() == null ? ports.ids().next() : ids.deed();
+        return ids.isEnd()
+                ? ports.commands().submit(pool.spec().id(), commandId, idempotency, found -> command, deadlineNanos)
+                : ports.commands()
+                        .submitOnce(pool.spec().id(), commandId, idempotency, found -> command, deadlineNanos);
     }
 
     private static Problem nothing(Identity owner, String where) {

@@ -4,8 +4,8 @@ import io.nexus.api.consensus.CommandRouter;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SeatCommand.ClaimSeat;
 import io.nexus.statemachine.command.SeatCommand.GroupView;
 import io.nexus.statemachine.command.SeatCommand.Holding;
@@ -114,18 +114,19 @@ record GroupPorts(
         });
     }
 
-    /** A seat with the position at which it is in the state. */
-    record Told(Optional<Allocation> seat, Token token) {}
+    /**
+     * A seat with the position at which it is in the state.
+     *
+     * @param isReplay the home gave this answer to an earlier attempt
+     */
+    record Told(Optional<Allocation> seat, Token token, boolean isReplay) {}
 
     /** Asks or tells the home; fails with POOL_CHANGED if the group is another by now. */
-    CompletableFuture<Told> home(Found group, long commandId, SeatCommand command, long deadlineNanos) {
+    CompletableFuture<Told> home(Found group, long commandId, Command command, long deadlineNanos) {
         return router.submit(group.entry.home(), commandId, command, deadlineNanos)
                 .thenApply(decided -> {
-                    if (decided.outcome() instanceof Outcome.Rejected rejected) {
-                        throw PoolCommands.problem(rejected);
-                    }
-                    List<Allocation> seats = ((Outcome.Accepted) decided.outcome()).allocations();
-                    return new Told(seats.stream().findFirst(), decided.token());
+                    List<Allocation> seats = ((Outcome.Accepted) PoolCommands.accepted(decided)).allocations();
+                    return new Told(seats.stream().findFirst(), decided.token(), PoolCommands.isReplay(decided));
                 });
     }
 
@@ -135,8 +136,10 @@ record GroupPorts(
     }
 
     /** The same, and whoever repeats the command is told of the same seat. */
-    CompletableFuture<Told> seatOnce(Found group, Identity owner, long commandId, long deadlineNanos) {
-        return home(group, commandId, new ClaimSeat(group.view(), owner, null, null, true), deadlineNanos);
+    CompletableFuture<Told> seatOnce(
+            Found group, Identity owner, long commandId, Idempotency idempotency, long deadlineNanos) {
+        Command question = idempotency.once(router, new ClaimSeat(group.view(), owner, null, null, true));
+        return home(group, commandId, question, deadlineNanos);
     }
 
     CompletableFuture<Told> claim(

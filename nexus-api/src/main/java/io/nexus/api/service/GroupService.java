@@ -33,8 +33,7 @@ public final class GroupService {
     private final PoolDirectory pools;
     private final CopyAges ages;
     private final GroupFinder finder;
-    private final CommandRouter router;
-    private final CommandIds ids;
+    private final CatalogueCalls catalogue;
 
     /** @param ages of the copies that groups and their pools are read from */
     public GroupService(
@@ -48,8 +47,7 @@ public final class GroupService {
         this.pools = pools;
         this.ages = ages;
         this.finder = finder;
-        this.router = router;
-        this.ids = ids;
+        this.catalogue = new CatalogueCalls(router, ids);
     }
 
     /**
@@ -77,19 +75,35 @@ public final class GroupService {
     public record GroupsSeen(List<GroupView> groups, List<AsOf> asOf) {}
 
     public CompletableFuture<Written> create(String id, List<String> poolIds, long deadlineNanos) {
+        return create(id, poolIds, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Written> create(
+            String id, List<String> poolIds, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             RequestRules.pool("id", id);
             poolIds.forEach(pool -> RequestRules.pool("pools", pool));
-            return submit(new CreateGroup(id, poolIds), deadlineNanos);
+            return catalogue
+                    .call("create group", id, idempotency, deadlineNanos, poolIds)
+                    .submit(new CreateGroup(id, poolIds))
+                    .thenApply(this::written);
         });
     }
 
     /** @param revision of the group that the change was made from; -1: whatever it is */
     public CompletableFuture<Written> update(String id, List<String> poolIds, int revision, long deadlineNanos) {
+        return update(id, poolIds, revision, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Written> update(
+            String id, List<String> poolIds, int revision, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             poolIds.forEach(pool -> RequestRules.pool("pools", pool));
-            return existing(id, deadlineNanos)
-                    .thenCompose(group -> submit(new UpdateGroup(group.instance(), revision, poolIds), deadlineNanos));
+            return existing("group to update", id, idempotency, deadlineNanos)
+                    .thenCompose(group -> catalogue
+                            .call("update group", id, idempotency, deadlineNanos, poolIds, revision)
+                            .submit(new UpdateGroup(group.instance(), revision, poolIds)))
+                    .thenApply(this::written);
         });
     }
 
@@ -99,11 +113,19 @@ public final class GroupService {
      * @return token of the catalogue, where the group is not any more from then on
      */
     public CompletableFuture<Token> delete(String id, long deadlineNanos) {
-        return guarded(() -> existing(id, deadlineNanos)
-                .thenCompose(group -> router.submit(META, ids.next(), new RemoveGroup(group.instance()), deadlineNanos))
+        return delete(id, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Token> delete(String id, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> existing("group to delete", id, idempotency, deadlineNanos)
+                .thenCompose(group -> catalogue
+                        .call("delete group", id, idempotency, deadlineNanos)
+                        .submit(new RemoveGroup(group.instance())))
                 .thenApply(decided -> {
-                    refuse(decided);
-                    finder.keep(id, Optional.empty());
+                    PoolCommands.accepted(decided);
+                    if (!PoolCommands.isReplay(decided)) {
+                        finder.keep(id, Optional.empty());
+                    }
                     return decided.token();
                 }));
     }
@@ -166,24 +188,27 @@ public final class GroupService {
         return segments;
     }
 
-    private CompletableFuture<GroupEntry> existing(String id, long deadlineNanos) {
-        return finder.ask(RequestRules.pool("id", id), deadlineNanos)
-                .thenApply(group -> group.orElseThrow(() -> noSuchGroup(id)));
+    /** The catalogue remembers which instance the first attempt found, so a retry never changes a later group of the same id. */
+    private CompletableFuture<GroupEntry> existing(
+            String kind, String id, Idempotency idempotency, long deadlineNanos) {
+        return catalogue
+                .call(kind, RequestRules.pool("id", id), idempotency, deadlineNanos)
+                .submit(new CatalogueCommand.FindGroup(id))
+                .thenApply(found -> {
+                    if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
+                            && rejected.reason() == Reason.NO_SUCH_POOL) {
+                        throw noSuchGroup(id);
+                    }
+                    return ((Outcome.GroupAccepted) PoolCommands.accepted(found)).group();
+                });
     }
 
-    private CompletableFuture<Written> submit(CatalogueCommand command, long deadlineNanos) {
-        return router.submit(META, ids.next(), command, deadlineNanos).thenApply(decided -> {
-            refuse(decided);
-            Outcome.GroupAccepted accepted = (Outcome.GroupAccepted) decided.outcome();
+    private Written written(Decided decided) {
+        Outcome.GroupAccepted accepted = (Outcome.GroupAccepted) PoolCommands.accepted(decided);
+        if (!PoolCommands.isReplay(decided)) {
             finder.keep(accepted.group().id(), Optional.of(accepted.group()));
-            return new Written(view(accepted.group()), accepted.changed(), decided.token());
-        });
-    }
-
-    private static void refuse(Decided decided) {
-        if (decided.outcome() instanceof Outcome.Rejected rejected) {
-            throw PoolCommands.problem(rejected);
         }
+        return new Written(view(accepted.group()), accepted.changed(), decided.token());
     }
 
     private GroupView view(GroupEntry group) {

@@ -3,6 +3,7 @@ package io.nexus.api.service;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.AllocationService.Granted;
 import io.nexus.api.service.GroupPorts.Found;
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
 import io.nexus.statemachine.model.Allocation;
@@ -13,14 +14,20 @@ import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One allocate or offer on its way through a pool group. Its steps are in {@code nexus-api/DESIGN.md}, why they are sound
  * in {@code nexus-statemachine/DESIGN.md}; each may be repeated, by this walk or by another one of the same owner. One
  * walk has one step under way at a time.
+ *
+ * <p>A walk with a request id pins its allocation. It sends {@code KeepSeat} only for an allocation that the home has named
+ * under the same command id, and both segments remember their answers. If that allocation turns out to be gone, the walk
+ * goes on under the next id ({@link CommandIds#after}). A retry follows the same ids to the first answer.
  */
 final class GroupWalk {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
@@ -43,12 +50,19 @@ final class GroupWalk {
 
     private boolean onlyDraining = true;
 
+    private final boolean pins;
+    private long commandId;
+    /** The allocation in another segment that the home has named under the current command id. */
+    private SeatCommand.@Nullable Holding pinned;
+
     private GroupWalk(GroupPorts ports, Found group, GroupWish wish, long deadlineNanos) {
         this.ports = ports;
         this.group = group;
         this.pools = List.of();
         this.wish = wish;
         this.deadlineNanos = deadlineNanos;
+        this.pins = wish.idempotency().hasReceipts(ports.router());
+        this.commandId = wish.commandId();
     }
 
     static CompletableFuture<Granted> start(GroupPorts ports, GroupEntry group, GroupWish wish, long deadlineNanos) {
@@ -81,6 +95,32 @@ final class GroupWalk {
     }
 
     private CompletableFuture<Granted> begin(GroupReader.Known known) {
+        boolean isElsewhere = known.claimed() != null
+                || known.held().stream().anyMatch(held -> !isInHome(held))
+                || known.rights().stream().anyMatch(pool -> !group.isHome(pool));
+        if (!pins || !isElsewhere) {
+            return follow(known);
+        }
+        return GroupPorts.either(
+                askSeat(pools.get(0), TargetPins.deadline(wish.idempotency(), deadlineNanos)), this::told, problem -> {
+                    if (problem.reason() == Reason.NO_SUCH_ALLOCATION) {
+                        return follow(new GroupReader.Known(null, known.held(), known.rights()));
+                    }
+                    Allocation claimed = known.claimed();
+                    if (claimed == null || !TargetPins.maySkip(wish.idempotency(), problem)) {
+                        return changed(problem);
+                    }
+                    pinned = SeatCommand.Holding.of(claimed); // a claimed address is kept without the home
+                    return keep(claimed);
+                });
+    }
+
+    private boolean isInHome(Allocation allocation) {
+        PoolEntry pool = group.pool(allocation.instance());
+        return pool != null && group.isHome(pool);
+    }
+
+    private CompletableFuture<Granted> follow(GroupReader.Known known) {
         Allocation claimed = known.claimed();
         if (claimed != null && group.pool(claimed.instance()) != null) {
             return keep(claimed);
@@ -115,7 +155,13 @@ final class GroupWalk {
     /** What is this node's word only: the pool itself says whether there is something to come back to. */
     private CompletableFuture<Granted> comeBack(PoolEntry pool) {
         return GroupPorts.either(
-                keeping(pool, 0, true),
+                ports.commands()
+                        .submit(
+                                pool.spec().id(),
+                                pins ? ports.ids().next() : commandId,
+                                wish.idempotency(),
+                                found -> wish.keep(found, 0, true, ports.ids().next()),
+                                deadlineNanos),
                 done -> claim(null, given(done)),
                 problem -> GroupPorts.isGone(problem) ? next(0) : failed(problem));
     }
@@ -125,29 +171,53 @@ final class GroupWalk {
     /** The claimed seat goes on, if it is still there; else what its owner may come back to is offered. */
     private CompletableFuture<Granted> keep(Allocation seat) {
         PoolEntry pool = group.pool(seat.instance());
+        if (pins && !SeatCommand.Holding.of(seat).equals(pinned)) {
+            return askHome(pools.get(0), () -> next(0));
+        }
         if (pool == null) {
             return drop(seat);
         }
         return GroupPorts.either(
-                keeping(pool, seat.causalLength(), wish.isOfAnyAddress()),
+                ports.commands()
+                        .submit(
+                                pool.spec().id(),
+                                commandId,
+                                found -> wrap(
+                                        wish.keep(
+                                                found,
+                                                seat.causalLength(),
+                                                wish.isOfAnyAddress(),
+                                                ports.ids().next()),
+                                        TargetPins.key(seat)),
+                                deadlineNanos),
                 done -> kept(seat, done),
                 problem -> GroupPorts.isGone(problem) ? drop(seat) : failed(problem));
     }
 
-    private CompletableFuture<PoolCommands.Done> keeping(PoolEntry pool, int generation, boolean mayReturn) {
-        return ports.commands()
-                .submit(
-                        pool.spec().id(),
-                        wish.commandId(),
-                        found -> wish.keep(
-                                found, generation, mayReturn, ports.ids().next()),
-                        deadlineNanos);
+    /** @param subject keeps the receipt for one allocation from answering a command about another */
+    private Command wrap(SeatCommand command, Object... subject) {
+        return pins
+                ? wish.idempotency().once(ports.router(), command, subject)
+                : wish.idempotency().withAge(ports.router(), command);
+    }
+
+    /** The pinned allocation is gone, and this step had no effect. */
+    private void unpin() {
+        if (pins) {
+            commandId = CommandIds.after(commandId);
+            pinned = null;
+            homeAsked = false;
+        }
     }
 
     private CompletableFuture<Granted> kept(Allocation seat, PoolCommands.Done done) {
         Allocation now = done.outcome().allocations().get(0);
         if (!SeatCommand.Holding.of(now).equals(SeatCommand.Holding.of(seat))) {
-            return claim(SeatCommand.Holding.of(seat), given(done));
+            unpin();
+            Allocation offered = given(done);
+            return done.isReplay()
+                    ? askHome(pools.get(0), () -> next(0))
+                    : claim(SeatCommand.Holding.of(seat), offered);
         }
         Prefix requested = wish.isOfAnyAddress() ? null : RequestRules.address(wish.ip());
         if (requested != null && !now.prefix().contains(requested)) {
@@ -164,6 +234,7 @@ final class GroupWalk {
 
     /** The claim is of something that has ended, or is not of the group any more. */
     private CompletableFuture<Granted> drop(Allocation seat) {
+        unpin();
         return GroupPorts.either(
                 ports.claim(group, wish.owner(), SeatCommand.Holding.of(seat), null, deadlineNanos),
                 told -> told.seat().isPresent() ? sits(told.seat().get()) : next(0),
@@ -227,13 +298,13 @@ final class GroupWalk {
                     ports.commands()
                             .submit(
                                     pool.spec().id(),
-                                    wish.commandId(),
-                                    found -> wish.take(group.view(), found),
+                                    commandId,
+                                    found -> wrap(wish.take(group.view(), found)),
                                     deadlineNanos),
                     this::taken,
                     problem -> refused(problem, index));
         }
-        return homeAsked ? offer(pool, index) : askHome(index);
+        return homeAsked ? offer(pool, index) : askHome(pool, () -> offer(pool, index));
     }
 
     private CompletableFuture<Granted> taken(PoolCommands.Done done) {
@@ -242,17 +313,35 @@ final class GroupWalk {
         return pool != null && group.isHome(pool)
                 ? CompletableFuture.completedFuture(
                         new Granted(new Holding(seat, pool), done.outcome().changed(), done.token()))
-                : keep(seat);
+                : told(new GroupPorts.Told(Optional.of(seat), done.token(), done.isReplay()));
     }
 
     /** Before anything is offered elsewhere: the home may know of a seat. */
-    private CompletableFuture<Granted> askHome(int index) {
-        homeAsked = true;
-        PoolEntry pool = pools.get((first + index) % pools.size());
+    private CompletableFuture<Granted> askHome(PoolEntry pool, Supplier<CompletableFuture<Granted>> withoutSeat) {
         return GroupPorts.either(
-                ports.home(group, wish.commandId(), wish.look(group.view(), pool), deadlineNanos),
-                told -> told.seat().isPresent() ? sits(told.seat().get()) : offer(pool, index),
-                problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION ? offer(pool, index) : changed(problem));
+                askSeat(pool, deadlineNanos),
+                this::told,
+                problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION ? withoutSeat.get() : changed(problem));
+    }
+
+    /** Fails with NO_SUCH_ALLOCATION if the home knows of no seat. */
+    private CompletableFuture<GroupPorts.Told> askSeat(PoolEntry pool, long untilNanos) {
+        homeAsked = true;
+        return ports.home(group, commandId, wrap(wish.look(group.view(), pool)), untilNanos);
+    }
+
+    /** Goes on with the home's answer to a {@code TakeSeat}. */
+    private CompletableFuture<Granted> told(GroupPorts.Told told) {
+        Allocation seat = told.seat().orElseThrow();
+        if (told.isReplay() && group.pool(seat.instance()) == null) {
+            return failed(Problem.of(
+                    Reason.REQUEST_ID_REUSED,
+                    "request_id was used before for an allocation in pool %s, which has left group %s since",
+                    seat.poolId(),
+                    group.entry().id()));
+        }
+        pinned = SeatCommand.Holding.of(seat);
+        return sits(seat);
     }
 
     private CompletableFuture<Granted> offer(PoolEntry pool, int index) {

@@ -28,7 +28,8 @@ record GroupWish(
         boolean isOffer,
         Attachment attachment,
         int prefixLength,
-        long commandId) {
+        long commandId,
+        Idempotency idempotency) {
     /** An offer in another segment than the home stands so long until its claim is decided and confirmed. */
     private static final long UNCLAIMED_SECONDS = 30;
 

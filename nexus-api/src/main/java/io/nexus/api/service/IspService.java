@@ -8,6 +8,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.Lookups.AsOf;
 import io.nexus.api.service.Lookups.Role;
 import io.nexus.crdt.Token;
+import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.CatalogueCommand.FindIsp;
 import io.nexus.statemachine.command.CatalogueCommand.PutIsp;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveIsp;
@@ -20,6 +21,7 @@ import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,12 +40,14 @@ public final class IspService {
     private final CopyAges ages;
     private final CommandRouter router;
     private final CommandIds ids;
+    private final CatalogueCalls catalogue;
 
     public IspService(CatalogueDirectory directory, CopyAges ages, CommandRouter router, CommandIds ids) {
         this.directory = directory;
         this.ages = ages;
         this.router = router;
         this.ids = ids;
+        this.catalogue = new CatalogueCalls(router, ids);
     }
 
     /** As a caller wrote it. */
@@ -70,15 +74,23 @@ public final class IspService {
 
     /** @param ifRevision 0: only if there is none; null: whatever there is */
     public CompletableFuture<Written> put(Request request, @Nullable Integer ifRevision, long deadlineNanos) {
+        return put(request, ifRevision, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Written> put(
+            Request request, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             IspSpec spec = spec(request);
             boolean isKnown = directory.isp(spec.id()) != null;
             PutIsp command = new PutIsp(spec, ifRevision == null ? ANY : ifRevision);
-            return router.submit(META, ids.next(), command, deadlineNanos).thenApply(decided -> {
-                refuse(decided);
-                Outcome.IspAccepted accepted = (Outcome.IspAccepted) decided.outcome();
-                return new Written(accepted.isp(), accepted.changed() && !isKnown, decided.token());
-            });
+            String body = Arrays.toString(CommandCodec.encode(command));
+            return catalogue
+                    .call("put isp", spec.id(), idempotency, deadlineNanos, body)
+                    .submit(command)
+                    .thenApply(decided -> {
+                        Outcome.IspAccepted accepted = (Outcome.IspAccepted) PoolCommands.accepted(decided);
+                        return new Written(accepted.isp(), accepted.changed() && !isKnown, decided.token());
+                    });
         });
     }
 
@@ -89,13 +101,21 @@ public final class IspService {
      * @return token of the catalogue, where the ISP is not any more from then on
      */
     public CompletableFuture<Token> delete(String id, @Nullable Integer ifRevision, long deadlineNanos) {
+        return delete(id, ifRevision, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Token> delete(
+            String id, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             RequestRules.pool("id", id);
             RemoveIsp command = new RemoveIsp(id, ifRevision == null ? ANY : ifRevision);
-            return router.submit(META, ids.next(), command, deadlineNanos).thenApply(decided -> {
-                refuse(decided);
-                return decided.token();
-            });
+            return catalogue
+                    .call("delete isp", id, idempotency, deadlineNanos, ifRevision)
+                    .submit(command)
+                    .thenApply(decided -> {
+                        PoolCommands.accepted(decided);
+                        return decided.token();
+                    });
         });
     }
 

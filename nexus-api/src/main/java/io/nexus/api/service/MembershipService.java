@@ -32,6 +32,7 @@ public final class MembershipService {
     private final ClusterView cluster;
     private final CommandRouter router;
     private final CommandIds ids;
+    private final CatalogueCalls catalogue;
     private final int replication;
     private final InstantSource clock;
     private final NodeEntry self;
@@ -51,6 +52,7 @@ public final class MembershipService {
         this.cluster = cluster;
         this.router = router;
         this.ids = ids;
+        this.catalogue = new CatalogueCalls(router, ids);
         this.replication = replication;
         this.clock = clock;
     }
@@ -65,6 +67,10 @@ public final class MembershipService {
 
     /** @param ttlSeconds 0: an hour */
     public CompletableFuture<Issued> createToken(long ttlSeconds, long deadlineNanos) {
+        return createToken(ttlSeconds, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Issued> createToken(long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
         Duration life = ttlSeconds == 0 ? TOKEN_LIFE : Duration.ofSeconds(ttlSeconds);
         if (life.isNegative() || life.compareTo(TOKEN_LIFE_MAX) > 0) {
             throw Problem.field("ttl_seconds", "%d is not between 1 and %d", ttlSeconds, TOKEN_LIFE_MAX.toSeconds())
@@ -72,8 +78,22 @@ public final class MembershipService {
         }
         String token = JoinTokens.draw();
         long expires = clock.millis() + life.toMillis();
-        return decide(new IssueToken(JoinTokens.hash(token), expires), deadlineNanos)
-                .thenApply(done -> new Issued(token, expires));
+        String hash = JoinTokens.hash(token);
+        return catalogue
+                .call("create token", "", idempotency, deadlineNanos, hash)
+                .submit(new IssueToken(hash, expires))
+                .thenApply(decided -> {
+                    // A caller's retry has drawn another token, and the cluster cannot show the first one again.
+                    if (decided.outcome() instanceof Outcome.Rejected rejected
+                            && rejected.reason() == Reason.REQUEST_ID_REUSED) {
+                        throw Problem.of(
+                                        Reason.REQUEST_ID_REUSED,
+                                        "An earlier attempt of this request created a token, which cannot be shown again and expires unused. Send a new request.")
+                                .exception();
+                    }
+                    PoolCommands.accepted(decided);
+                    return new Issued(token, expires);
+                });
     }
 
     /**
@@ -162,21 +182,36 @@ public final class MembershipService {
     }
 
     public CompletableFuture<Marked> drain(String node, boolean undo, long deadlineNanos) {
+        return drain(node, undo, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Marked> drain(String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
+        NodeEntry entry = find(node);
+        CatalogueCalls.Call call = catalogue.call("drain", node, idempotency, deadlineNanos, entry.nodeId(), undo);
         return undo
-                ? mark(find(node), NodeStanding.DRAINING, NodeStanding.ACTIVE, deadlineNanos)
-                : mark(find(node), NodeStanding.ACTIVE, NodeStanding.DRAINING, deadlineNanos);
+                ? mark(call, entry, NodeStanding.DRAINING, NodeStanding.ACTIVE)
+                : mark(call, entry, NodeStanding.ACTIVE, NodeStanding.DRAINING);
     }
 
     public CompletableFuture<Marked> leave(String node, boolean undo, long deadlineNanos) {
+        return leave(node, undo, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Marked> leave(String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
         NodeEntry entry = find(node);
         NodeStanding now = cluster.changes().standing(entry.nodeId());
+        CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, deadlineNanos, entry.nodeId(), undo);
         return undo
-                ? mark(entry, NodeStanding.LEAVING, NodeStanding.ACTIVE, deadlineNanos)
-                : mark(entry, now, NodeStanding.LEAVING, deadlineNanos);
+                ? mark(call, entry, NodeStanding.LEAVING, NodeStanding.ACTIVE)
+                : mark(call, entry, now, NodeStanding.LEAVING);
     }
 
     /** Refused while the node answers this one. */
     public CompletableFuture<Marked> remove(String node, long deadlineNanos) {
+        return remove(node, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Marked> remove(String node, Idempotency idempotency, long deadlineNanos) {
         NodeEntry entry = find(node);
         if (cluster.liveness(entry.nodeId()).state() == State.UP) {
             throw Problem.of(
@@ -186,12 +221,17 @@ public final class MembershipService {
                     .exception();
         }
         NodeStanding now = cluster.changes().standing(entry.nodeId());
-        return mark(entry, now, NodeStanding.REMOVED, deadlineNanos);
+        return mark(
+                catalogue.call("remove", node, idempotency, deadlineNanos, entry.nodeId()),
+                entry,
+                now,
+                NodeStanding.REMOVED);
     }
 
-    private CompletableFuture<Marked> mark(
-            NodeEntry entry, NodeStanding expected, NodeStanding wanted, long deadlineNanos) {
-        return decide(new MarkNode(entry.nodeId(), expected, wanted), deadlineNanos)
+    private static CompletableFuture<Marked> mark(
+            CatalogueCalls.Call call, NodeEntry entry, NodeStanding expected, NodeStanding wanted) {
+        return call.submit(new MarkNode(entry.nodeId(), expected, wanted))
+                .thenApply(PoolCommands::accepted)
                 .thenApply(done -> new Marked(entry, wanted));
     }
 

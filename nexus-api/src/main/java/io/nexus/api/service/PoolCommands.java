@@ -1,6 +1,7 @@
 package io.nexus.api.service;
 
 import io.nexus.api.consensus.CommandRouter;
+import io.nexus.api.consensus.Decided;
 import io.nexus.api.error.Problem;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
@@ -9,6 +10,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gets a command about a pool decided by the pool's segment. A segment that may not know the pool is told of it first:
@@ -33,8 +35,11 @@ final class PoolCommands {
         this.ids = ids;
     }
 
-    /** @param decided anything but a refusal */
-    record Done(PoolEntry pool, Outcome decided, Token token) {
+    /**
+     * @param decided anything but a refusal
+     * @param isReplay an earlier attempt had this outcome, and nothing was changed now
+     */
+    record Done(PoolEntry pool, Outcome decided, Token token, boolean isReplay) {
         /** Of a command that changes something. */
         Outcome.Accepted outcome() {
             return (Outcome.Accepted) decided;
@@ -48,6 +53,27 @@ final class PoolCommands {
             Call call = new Call(commandId, command, deadlineNanos);
             return finder.isOpen(pool) ? call.submit(pool, 1) : call.open(pool, 1);
         });
+    }
+
+    /** The same for a command that the segment does not remember by itself; see {@link Idempotency#once}. */
+    CompletableFuture<Done> submitOnce(
+            String poolId,
+            long commandId,
+            Idempotency idempotency,
+            Function<PoolEntry, Command> command,
+            long deadlineNanos,
+            @Nullable Object... request) {
+        return submit(poolId, commandId, pool -> idempotency.once(router, command.apply(pool), request), deadlineNanos);
+    }
+
+    /** The same for a command that the segment remembers by itself; see {@link Idempotency#withAge}. */
+    CompletableFuture<Done> submit(
+            String poolId,
+            long commandId,
+            Idempotency idempotency,
+            Function<PoolEntry, Command> command,
+            long deadlineNanos) {
+        return submit(poolId, commandId, pool -> idempotency.withAge(router, command.apply(pool)), deadlineNanos);
     }
 
     /** Makes the pool known to its segment. */
@@ -67,6 +93,19 @@ final class PoolCommands {
                     }
                     return decided.outcome();
                 });
+    }
+
+    /** The outcome, or that of the first attempt for a replay. Throws a {@code ProblemException} for a rejection. */
+    static Outcome accepted(Decided decided) {
+        Outcome outcome = Outcome.Replayed.unwrap(decided.outcome());
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw problem(rejected);
+        }
+        return outcome;
+    }
+
+    static boolean isReplay(Decided decided) {
+        return decided.outcome() instanceof Outcome.Replayed;
     }
 
     static RuntimeException problem(Outcome.Rejected rejected) {
@@ -107,9 +146,10 @@ final class PoolCommands {
         CompletableFuture<Done> submit(PoolEntry pool, int attempt) {
             return router.submit(pool.segment(), commandId, command.apply(pool), deadlineNanos)
                     .thenCompose(decided -> {
-                        if (!(decided.outcome() instanceof Outcome.Rejected rejected)) {
+                        Outcome outcome = Outcome.Replayed.unwrap(decided.outcome());
+                        if (!(outcome instanceof Outcome.Rejected rejected)) {
                             return CompletableFuture.completedFuture(
-                                    new Done(pool, decided.outcome(), decided.token()));
+                                    new Done(pool, outcome, decided.token(), isReplay(decided)));
                         }
                         return refused(pool, rejected, attempt, false);
                     });

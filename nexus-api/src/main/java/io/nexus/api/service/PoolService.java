@@ -4,6 +4,8 @@ import static io.nexus.api.service.AllocationService.guarded;
 
 import io.nexus.api.consensus.CommandRouter;
 import io.nexus.api.consensus.Decided;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Timeline;
 import io.nexus.api.service.PoolDirectory.PoolUse;
 import io.nexus.crdt.Token;
@@ -18,6 +20,7 @@ import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * {@link io.nexus.api.error.ProblemException}.
  */
 public final class PoolService {
-    private static final int META = 0;
     /** Somebody else changed the pool at the same time. */
     private static final int UPDATES_MAX = 3;
 
@@ -38,6 +40,7 @@ public final class PoolService {
     private final CommandIds ids;
     private final CopyAges ages;
     private final PoolCommands commands;
+    private final CatalogueCalls catalogue;
     private final PoolDeletion deletion;
     private final LonePools lone;
     private final GatewayCheck gateways;
@@ -63,6 +66,7 @@ public final class PoolService {
         this.ages = ages;
         this.commands = new PoolCommands(finder, router, ids);
         this.deletion = new PoolDeletion(commands, router, ids);
+        this.catalogue = new CatalogueCalls(router, ids);
         this.lone = lone;
         this.gateways = new GatewayCheck(lookups, commands, ids);
     }
@@ -122,16 +126,35 @@ public final class PoolService {
 
     /** @param node on which a pool with one replica is to live, name or id; empty: the cluster chooses */
     public CompletableFuture<CreatedPool> create(Requests.NewPool request, String node, long deadlineNanos) {
+        return create(request, node, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<CreatedPool> create(
+            Requests.NewPool request, String node, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             PoolSpec spec = PoolRequestRules.spec(lone.asCounted(request));
-            return router.submit(META, ids.next(), new Command.CreatePool(spec, lone.nodes(spec, node)), deadlineNanos)
-                    .thenCompose(decided -> {
-                        Outcome.Accepted accepted = accepted(decided);
-                        PoolEntry entry = Objects.requireNonNull(accepted.pool(), "CreatePool answers the entry");
-                        finder.keep(spec.id(), entry);
-                        return commands.open(entry, deadlineNanos)
-                                .thenApply(opened -> new CreatedPool(view(entry), accepted.changed(), decided.token()));
-                    });
+            return catalogue
+                    .call("create pool", spec.id(), idempotency, deadlineNanos, request.sorted(), node)
+                    .submit(new Command.CreatePool(spec, lone.nodes(spec, node)))
+                    .thenCompose(decided -> open(decided, deadlineNanos)
+                            .thenApply(view ->
+                                    new CreatedPool(view, accepted(decided).changed(), decided.token())));
+        });
+    }
+
+    /** Tells the pool's segment of the entry that the catalogue answered. A replay does too: the first attempt may have stopped before. */
+    private CompletableFuture<PoolView> open(Decided decided, long deadlineNanos) {
+        PoolEntry entry = Objects.requireNonNull(accepted(decided).pool(), "the catalogue answers the entry");
+        boolean isReplay = PoolCommands.isReplay(decided);
+        if (!isReplay) {
+            finder.keep(entry.spec().id(), entry);
+        }
+        return commands.open(entry, deadlineNanos).handle((opened, thrown) -> {
+            Problem problem = thrown == null ? null : Problems.of(thrown);
+            if (problem != null && !(isReplay && problem.reason() == Reason.POOL_SEALED)) {
+                throw problem.exception();
+            }
+            return view(entry);
         });
     }
 
@@ -140,31 +163,53 @@ public final class PoolService {
      * it gives nothing in the rest from now on, and that is another pool's when it is empty. Changing nothing is no error.
      */
     public CompletableFuture<ChangedPool> update(Requests.PoolChange change, long deadlineNanos) {
-        return guarded(
-                () -> update(change, RequestRules.pool("id", change.body().id()), UPDATES_MAX, deadlineNanos));
+        return update(change, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<ChangedPool> update(
+            Requests.PoolChange change, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> {
+            String id = RequestRules.pool("id", change.body().id());
+            CatalogueCalls.Call call = catalogue.call(
+                    "update pool",
+                    id,
+                    idempotency,
+                    deadlineNanos,
+                    change.body().sorted(),
+                    new TreeSet<>(change.fields()));
+            if (!idempotency.hasReceipts(router)) {
+                return update(change, id, call, UPDATES_MAX, deadlineNanos);
+            }
+            // Look for a receipt first: the gateway check reserves an address before the catalogue is written.
+            return call.submit(new Command.Tick()).thenCompose(earlier -> {
+                accepted(earlier);
+                return PoolCommands.isReplay(earlier)
+                        ? changed(earlier, deadlineNanos)
+                        : update(change, id, call, UPDATES_MAX, deadlineNanos);
+            });
+        });
     }
 
     private CompletableFuture<ChangedPool> update(
-            Requests.PoolChange change, String id, int attempts, long deadlineNanos) {
+            Requests.PoolChange change, String id, CatalogueCalls.Call call, int attempts, long deadlineNanos) {
         return finder.ask("id", id, deadlineNanos).thenCompose(entry -> {
             PoolSpec wanted = PoolChangeRules.changed(entry.spec(), change);
+            Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
             return GroupPorts.either(
-                    gateways.whileFree(entry, wanted, deadlineNanos, () -> write(entry, wanted, deadlineNanos)),
+                    gateways.whileFree(
+                            entry,
+                            wanted,
+                            deadlineNanos,
+                            () -> call.submit(command).thenCompose(decided -> changed(decided, deadlineNanos))),
                     CompletableFuture::completedFuture,
                     problem -> problem.reason() == Reason.POOL_CHANGED && attempts > 1
-                            ? update(change, id, attempts - 1, deadlineNanos)
+                            ? update(change, id, call, attempts - 1, deadlineNanos)
                             : CompletableFuture.failedFuture(problem.exception()));
         });
     }
 
-    private CompletableFuture<ChangedPool> write(PoolEntry entry, PoolSpec wanted, long deadlineNanos) {
-        Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
-        return router.submit(META, ids.next(), command, deadlineNanos).thenCompose(decided -> {
-            PoolEntry changed = Objects.requireNonNull(accepted(decided).pool(), "UpdatePool answers the entry");
-            finder.keep(entry.spec().id(), changed);
-            return commands.open(changed, deadlineNanos)
-                    .thenApply(opened -> new ChangedPool(view(changed), decided.token()));
-        });
+    private CompletableFuture<ChangedPool> changed(Decided decided, long deadlineNanos) {
+        return open(decided, deadlineNanos).thenApply(view -> new ChangedPool(view, decided.token()));
     }
 
     /** How old are the copies that pools are read from; to be asked before they are. */
@@ -236,7 +281,21 @@ public final class PoolService {
      * @return token of the catalogue, where the pool is not any more from then on
      */
     public CompletableFuture<Token> delete(String id, long deadlineNanos) {
-        return guarded(() -> finder.ask("id", RequestRules.pool("id", id), deadlineNanos))
+        return delete(id, Idempotency.NONE, deadlineNanos);
+    }
+
+    /** The catalogue remembers which instance the first attempt found, so a retry never deletes a later pool of the same id. */
+    public CompletableFuture<Token> delete(String id, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> catalogue
+                        .call("delete pool", RequestRules.pool("id", id), idempotency, deadlineNanos)
+                        .submit(new Command.FindPool(id)))
+                .thenApply(found -> {
+                    if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
+                            && rejected.reason() == Reason.NO_SUCH_POOL) {
+                        throw PoolFinder.noSuchPool("id", id);
+                    }
+                    return Objects.requireNonNull(accepted(found).pool(), "FindPool answers the entry");
+                })
                 .thenCompose(entry -> deletion.run(entry, deadlineNanos))
                 .thenApply(token -> {
                     finder.keep(id, null);
@@ -252,14 +311,21 @@ public final class PoolService {
 
     /** Reserves an address or prefix for one claimant. */
     public CompletableFuture<Reserved> reserve(Requests.Reserve request, long deadlineNanos) {
+        return reserve(request, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Reserved> reserve(Requests.Reserve request, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             Claimant claimant = RequestRules.claimant(request);
-            return commands.submit(
+            return commands.submitOnce(
                             RequestRules.pool("pool_id", request.poolId()),
-                            ids.next(),
+                            ids.of("reserve", request.poolId(), idempotency.requestId()),
+                            idempotency,
                             pool -> new Command.Reserve(
                                     pool.instance(), RequestRules.unit(request.ip(), pool.spec()), claimant),
-                            deadlineNanos)
+                            deadlineNanos,
+                            request.ip(),
+                            claimant)
                     .thenApply(done -> new Reserved(
                             new UnitReader.Reservation(
                                     RequestRules.unit(request.ip(), done.pool().spec()), claimant),
@@ -270,11 +336,18 @@ public final class PoolService {
 
     /** Ends the reservation of an address or prefix; who holds it keeps it. */
     public CompletableFuture<Unreserved> unreserve(String poolId, String ip, long deadlineNanos) {
-        return guarded(() -> commands.submit(
+        return unreserve(poolId, ip, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Unreserved> unreserve(
+            String poolId, String ip, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> commands.submitOnce(
                         RequestRules.pool("pool_id", poolId),
-                        ids.next(),
+                        ids.of("unreserve", poolId, idempotency.requestId()),
+                        idempotency,
                         pool -> new Command.Unreserve(pool.instance(), RequestRules.unit(ip, pool.spec())),
-                        deadlineNanos)
+                        deadlineNanos,
+                        ip)
                 .thenApply(done -> new Unreserved(done.outcome().changed(), done.token())));
     }
 
@@ -296,9 +369,6 @@ public final class PoolService {
     }
 
     private static Outcome.Accepted accepted(Decided decided) {
-        if (decided.outcome() instanceof Outcome.Rejected rejected) {
-            throw PoolCommands.problem(rejected);
-        }
-        return (Outcome.Accepted) decided.outcome();
+        return (Outcome.Accepted) PoolCommands.accepted(decided);
     }
 }

@@ -6,6 +6,7 @@ import io.nexus.statemachine.model.HoldPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,6 +168,22 @@ public final class Requests {
                     metadata,
                     Terms.DEFAULT,
                     0);
+        }
+
+        /** The same request with its metadata in key order, so that its text does not depend on the sender. */
+        NewPool sorted() {
+            return new NewPool(
+                    id,
+                    cidr,
+                    prefixLength,
+                    gateway,
+                    exclusions,
+                    dns,
+                    space,
+                    defaultTtlSeconds,
+                    new TreeMap<>(metadata),
+                    terms,
+                    replicas);
         }
 
         NewPool withDefaultReplicas() {

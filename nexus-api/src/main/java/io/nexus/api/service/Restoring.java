@@ -99,17 +99,28 @@ public final class Restoring {
      * @param demand else it fails with POOL_EXISTS
      */
     public CompletableFuture<Placed> pool(Backed backed, Demand demand, long deadlineNanos) {
+        return pool(backed, demand, Idempotency.NONE, deadlineNanos);
+    }
+
+    /** A retry gets the instance of its first attempt, so it does not bring back a pool that was deleted since. */
+    public CompletableFuture<Placed> pool(Backed backed, Demand demand, Idempotency idempotency, long deadlineNanos) {
+        CatalogueCalls.Call call = new CatalogueCalls(router, ids)
+                .call(
+                        "restore pool",
+                        backed.origin() + "/" + backed.entry().instance(),
+                        idempotency,
+                        deadlineNanos,
+                        backed.backup());
         CompletableFuture<Void> checked = demand != Demand.NONE && !backed.ended()
                 ? requireNone(backed.entry().spec().id(), demand, deadlineNanos)
                 : CompletableFuture.completedFuture(null);
-        return checked.thenCompose(none -> submit(META, place(backed), deadlineNanos))
-                .thenCompose(placed -> {
-                    PoolEntry here = Objects.requireNonNull(((Outcome.Accepted) placed).pool());
-                    if (!backed.ended()) {
-                        finder.keep(here.spec().id(), here);
-                    }
-                    return begin(backed, here, deadlineNanos);
-                });
+        return checked.thenCompose(none -> call.submit(place(backed))).thenCompose(placed -> {
+            PoolEntry here = Objects.requireNonNull(((Outcome.Accepted) PoolCommands.accepted(placed)).pool());
+            if (!backed.ended() && !PoolCommands.isReplay(placed)) {
+                finder.keep(here.spec().id(), here);
+            }
+            return begin(backed, here, deadlineNanos);
+        });
     }
 
     private PlacePool place(Backed backed) {

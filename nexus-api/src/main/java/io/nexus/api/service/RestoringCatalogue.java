@@ -14,6 +14,7 @@ import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -25,45 +26,52 @@ import org.jspecify.annotations.Nullable;
  * already stays, and is named if it is another. Thread-safe, never blocks.
  */
 public final class RestoringCatalogue {
-    private static final int META = 0;
 
-    private final CommandRouter router;
-    private final CommandIds ids;
+    private final CatalogueCalls catalogue;
     private final GroupPorts groups;
 
     /** @param reader is not asked for what a claim says */
     public RestoringCatalogue(
             GroupFinder groupFinder, PoolFinder finder, CommandRouter router, CommandIds ids, GroupReader reader) {
-        this.router = router;
-        this.ids = ids;
+        this.catalogue = new CatalogueCalls(router, ids);
         this.groups = new GroupPorts(groupFinder, finder, new PoolCommands(finder, router, ids), router, ids, reader);
     }
 
     /** Answers what was not entered. */
     public CompletableFuture<List<Conflict>> groupsAndIsps(
             List<GroupEntry> backedGroups, List<IspEntry> backedIsps, long deadlineNanos) {
+        return groupsAndIsps(backedGroups, backedIsps, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<List<Conflict>> groupsAndIsps(
+            List<GroupEntry> backedGroups, List<IspEntry> backedIsps, Idempotency idempotency, long deadlineNanos) {
         List<Conflict> conflicts = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (GroupEntry group : backedGroups) {
-            all = all.thenCompose(
-                    before -> enter("group " + group.id(), new RestoreGroup(group), conflicts, deadlineNanos));
+            all = all.thenCompose(before ->
+                    enter("group " + group.id(), new RestoreGroup(group), idempotency, conflicts, deadlineNanos));
         }
         for (IspEntry isp : backedIsps) {
-            all = all.thenCompose(
-                    before -> enter("isp " + isp.spec().id(), new RestoreIsp(isp), conflicts, deadlineNanos));
+            all = all.thenCompose(before ->
+                    enter("isp " + isp.spec().id(), new RestoreIsp(isp), idempotency, conflicts, deadlineNanos));
         }
         return all.thenApply(done -> conflicts);
     }
 
-    private CompletableFuture<Void> enter(String what, Command command, List<Conflict> conflicts, long deadlineNanos) {
-        return router.submit(META, ids.next(), command, deadlineNanos).thenAccept(decided -> {
-            if (decided.outcome() instanceof Outcome.Rejected rejected) {
-                if (StatusTable.row(rejected.reason()).retryable()) {
-                    throw PoolCommands.problem(rejected);
-                }
-                conflicts.add(new Conflict(what, "", rejected.detail()));
-            }
-        });
+    private CompletableFuture<Void> enter(
+            String what, Command command, Idempotency idempotency, List<Conflict> conflicts, long deadlineNanos) {
+        return catalogue
+                .call("restore", what, idempotency, deadlineNanos)
+                .submit(command)
+                .thenAccept(decided -> {
+                    if (Outcome.Replayed.unwrap(decided.outcome()) instanceof Outcome.Rejected rejected) {
+                        if (StatusTable.row(rejected.reason()).retryable()
+                                || rejected.reason() == Reason.RETRY_EXPIRED) {
+                            throw PoolCommands.problem(rejected);
+                        }
+                        conflicts.add(new Conflict(what, "", rejected.detail()));
+                    }
+                });
     }
 
     /**

@@ -10,10 +10,12 @@ import io.nexus.statemachine.allocator.SegmentEngine;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.Engine;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.ratis.StepListener;
 import io.nexus.statemachine.storage.NodeStore;
@@ -28,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -49,6 +52,9 @@ public final class LocalRouter implements CommandRouter {
     private volatile StepListener steps = step -> {};
     private volatile BiConsumer<Command, Outcome> listener = (command, outcome) -> {};
 
+    private volatile Consumer<LogEntry> log = entry -> {};
+    private volatile int featureLevel = FeatureLevel.HIGHEST;
+
     public LocalRouter(NodeStore store, int segments, LongSupplier clockMillis, Executor executor) {
         this.store = store;
         this.clockMillis = clockMillis;
@@ -58,6 +64,31 @@ public final class LocalRouter implements CommandRouter {
             engine.load(store.segment(segment), null);
             engines.put(segment, engine);
         }
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    public void featureLevel(int level) {
+        featureLevel = level;
+    }
+
+    /** One command as the engine applied it. */
+    public record LogEntry(int segment, Envelope envelope, Applied applied) {}
+
+    public void log(Consumer<LogEntry> to) {
+        log = to;
+    }
+
+    /** Rebuilds every engine from its rows, as a restart does. */
+    public void reload() {
+        engines.forEach((segment, engine) -> {
+            synchronized (engine) {
+                engine.load(store.segment(segment), store.segment(segment).position());
+            }
+        });
     }
 
     /** Hears of every step. */
@@ -123,7 +154,11 @@ public final class LocalRouter implements CommandRouter {
     }
 
     @Override
-    public CompletableFuture<Decided> submit(int segment, long commandId, Command command, long deadlineNanos) {
+    public CompletableFuture<Decided> submit(int segment, long commandId, Command proposed, long deadlineNanos) {
+        if (proposed.requiredFeatureLevel() > featureLevel) {
+            throw new AssertionError(proposed + " is above feature level " + featureLevel);
+        }
+        Command command = DedupCommand.unwrap(proposed);
         synchronized (submitted) {
             submitted.add(command);
         }
@@ -136,7 +171,8 @@ public final class LocalRouter implements CommandRouter {
         return CompletableFuture.supplyAsync(
                 () -> {
                     awaitOpen(until);
-                    Decided decided = decide(segment, commandId, command);
+
+                    Decided decided = decide(segment, commandId, proposed);
                     if (unheard.test(command)) {
                         throw Problem.of(Reason.OUTCOME_UNKNOWN, "segment %d did not answer", segment)
                                 .exception();
@@ -185,8 +221,9 @@ public final class LocalRouter implements CommandRouter {
             } else if (before != null) {
                 rows.advance(after.term(), after.index(), after.clockMillis());
             }
+            log.accept(new LogEntry(segment, batch.commands().get(0), applied));
             Outcome outcome = applied.outcomes().get(0);
-            listener.accept(command, outcome);
+            listener.accept(DedupCommand.unwrap(command), outcome);
             return new Decided(outcome, after.token());
         }
     }

@@ -10,6 +10,7 @@ import io.nexus.api.service.Lookups.Answer;
 import io.nexus.api.service.Lookups.Demand;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.GroupEntry;
@@ -169,6 +170,7 @@ final class GroupLookupsTest extends LookupFixture {
         join(released);
         join(renewed);
         assertThat(written)
+                .map(DedupCommand::unwrap)
                 .extracting(command -> command instanceof Command.Release release
                         ? "release in " + release.instance()
                         : "renew in " + ((Command.Renew) command).instance())

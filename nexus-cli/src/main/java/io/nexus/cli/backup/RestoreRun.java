@@ -9,6 +9,7 @@ import io.nexus.api.v1.RestoreConflict;
 import io.nexus.api.v1.RestoreRecordsRequest;
 import io.nexus.api.v1.RestoreRecordsResponse;
 import io.nexus.api.v1.RestoreServiceGrpc;
+import io.nexus.api.v1.RestoreServiceGrpc.RestoreServiceBlockingStub;
 import io.nexus.api.v1.RestoreStage;
 import io.nexus.cli.backup.BackedSegment.RowTaker;
 import io.nexus.cli.backup.BackedSegment.Share;
@@ -263,7 +264,7 @@ public final class RestoreRun {
     }
 
     private void restore(Target target, RestoreCatalogueRequest.Builder request) {
-        target.call(node -> node.restoreCatalogue(request.build()))
+        target.callOnce(request::build, RestoreServiceBlockingStub::restoreCatalogue)
                 .getConflictsList()
                 .forEach(conflicts);
     }

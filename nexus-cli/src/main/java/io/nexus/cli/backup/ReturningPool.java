@@ -7,6 +7,7 @@ import io.nexus.api.v1.RestorePoolRequest;
 import io.nexus.api.v1.RestorePoolResponse;
 import io.nexus.api.v1.RestoreRowsRequest;
 import io.nexus.api.v1.RestoreRowsResponse;
+import io.nexus.api.v1.RestoreServiceGrpc.RestoreServiceBlockingStub;
 import io.nexus.api.v1.RestoreStage;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.RowCodec;
@@ -54,16 +55,18 @@ final class ReturningPool {
         this.from = from;
         this.conflicts = conflicts;
         AtomicBoolean repeated = new AtomicBoolean();
-        this.placed = target.call(node -> node.restorePool(RestorePoolRequest.newBuilder()
-                .setOrigin(target.origin())
-                .setBackup(target.backup())
-                .setPool(ByteString.copyFrom(PoolEntryCodec.encode(from)))
-                .setCounters(ByteString.copyFrom(share.counters().encode()))
-                .setHistoryFromMs(share.historyFromMillis())
-                .setEnded(ended)
-                .setMustBeNew(mustBeNew)
-                .setRepeated(repeated.getAndSet(true))
-                .build()));
+        this.placed = target.callOnce(
+                () -> RestorePoolRequest.newBuilder()
+                        .setOrigin(target.origin())
+                        .setBackup(target.backup())
+                        .setPool(ByteString.copyFrom(PoolEntryCodec.encode(from)))
+                        .setCounters(ByteString.copyFrom(share.counters().encode()))
+                        .setHistoryFromMs(share.historyFromMillis())
+                        .setEnded(ended)
+                        .setMustBeNew(mustBeNew)
+                        .setRepeated(repeated.getAndSet(true))
+                        .build(),
+                RestoreServiceBlockingStub::restorePool);
         this.entered = placed.getEntered();
         this.leftOut = placed.getLeftOut();
         if (placed.getDiffers() && !isComplete()) {

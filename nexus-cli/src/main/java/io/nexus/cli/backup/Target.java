@@ -2,10 +2,15 @@ package io.nexus.cli.backup;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.nexus.api.client.call.RetryFields;
 import io.nexus.api.v1.RestoreServiceGrpc.RestoreServiceBlockingStub;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The cluster that a backup comes back to. Every call may be made again, so an election on the way does not end a restore.
@@ -33,6 +38,18 @@ record Target(RestoreServiceBlockingStub node, long origin, long backup) {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         }
+    }
+
+    /** The same for a message with a request id: all attempts share one id, and a retry states its age. */
+    <Q, R> R callOnce(Supplier<Q> request, BiFunction<RestoreServiceBlockingStub, Q, R> call) {
+        String requestId = UUID.randomUUID().toString();
+        long start = System.nanoTime();
+        AtomicBoolean isRetry = new AtomicBoolean();
+        return call(stub -> {
+            Q named = RetryFields.withRequestId(request.get(), requestId);
+            return call.apply(
+                    stub, isRetry.getAndSet(true) ? RetryFields.aged(named, System.nanoTime() - start) : named);
+        });
     }
 
     /** The cluster would say no again, however often it is asked. */

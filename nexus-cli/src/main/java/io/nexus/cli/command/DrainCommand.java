@@ -23,6 +23,9 @@ final class DrainCommand implements Callable<Integer> {
     ServerOptions server = new ServerOptions();
 
     @Mixin
+    RequestIdOption requestId = new RequestIdOption();
+
+    @Mixin
     NodeOrder order = new NodeOrder();
 
     @Option(names = "--undo", description = "let it lead again")
@@ -40,7 +43,10 @@ final class DrainCommand implements Callable<Integer> {
         String node = order.name(server);
         NodeChange change = server.call(client -> client.ask(
                 ClusterServiceGrpc.getDrainNodeMethod(),
-                DrainNodeRequest.newBuilder().setNode(node).setUndo(undo).build()));
+                requestId.on(DrainNodeRequest.newBuilder()
+                        .setNode(node)
+                        .setUndo(undo)
+                        .build())));
         List<String> kept = new ArrayList<>();
         boolean done = undo
                 || new NodeWait(server).until(waitSeconds, status -> {

@@ -1,5 +1,7 @@
 package io.nexus.cli.command;
 
+import io.nexus.api.v1.CreateGroupRequest;
+import io.nexus.api.v1.DeleteGroupRequest;
 import io.nexus.api.v1.GetGroupRequest;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.ListGroupsRequest;
@@ -33,6 +35,9 @@ final class GroupCommand {
         @Mixin
         ServerOptions server = new ServerOptions();
 
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
         @Parameters(index = "0", paramLabel = "GROUP", description = "id of the new group")
         String id = "";
 
@@ -41,7 +46,13 @@ final class GroupCommand {
 
         @Override
         public Integer call() {
-            show(server, server.call(client -> client.catalogue().createGroup(id, pools)));
+            show(
+                    server,
+                    server.call(client -> client.catalogue()
+                            .createGroup(requestId.on(CreateGroupRequest.newBuilder()
+                                    .setId(id)
+                                    .addAllPools(pools)
+                                    .build()))));
             return 0;
         }
     }
@@ -108,6 +119,9 @@ final class GroupCommand {
         @Mixin
         ServerOptions server = new ServerOptions();
 
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
         @Parameters(index = "0", paramLabel = "GROUP", description = "group id")
         String id = "";
 
@@ -125,7 +139,7 @@ final class GroupCommand {
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             }
-            show(server, server.call(client -> client.catalogue().updateGroup(request.build())));
+            show(server, server.call(client -> client.catalogue().updateGroup(requestId.on(request.build()))));
             return 0;
         }
     }
@@ -135,12 +149,17 @@ final class GroupCommand {
         @Mixin
         ServerOptions server = new ServerOptions();
 
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
         @Parameters(paramLabel = "GROUP", description = "group id")
         String id = "";
 
         @Override
         public Integer call() {
-            var response = server.call(client -> client.catalogue().deleteGroup(id));
+            var response = server.call(client -> client.catalogue()
+                    .deleteGroup(requestId.on(
+                            DeleteGroupRequest.newBuilder().setId(id).build())));
             if (server.json()) {
                 server.show(response);
             } else {

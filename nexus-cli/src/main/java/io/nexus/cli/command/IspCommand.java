@@ -102,6 +102,9 @@ final class IspCommand {
         @Mixin
         ServerOptions server = new ServerOptions();
 
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
         @Parameters(paramLabel = "ISP", description = "ISP id")
         String id = "";
 
@@ -157,7 +160,7 @@ final class IspCommand {
             } else if (!replace) {
                 request.setIfRevision(before.getRevision()); // nobody's change is lost between reading and writing
             }
-            PutIspResponse response = server.call(client -> client.catalogue().putIsp(request.build()));
+            PutIspResponse response = server.call(client -> client.catalogue().putIsp(requestId.on(request.build())));
             if (server.json()) {
                 server.show(response);
             } else {
@@ -180,6 +183,9 @@ final class IspCommand {
         @Mixin
         ServerOptions server = new ServerOptions();
 
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
         @Parameters(paramLabel = "ISP", description = "ISP id")
         String id = "";
 
@@ -193,7 +199,7 @@ final class IspCommand {
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             }
-            var response = server.call(client -> client.catalogue().deleteIsp(request.build()));
+            var response = server.call(client -> client.catalogue().deleteIsp(requestId.on(request.build())));
             if (server.json()) {
                 server.show(response);
             } else {

@@ -21,6 +21,9 @@ final class LeaveCommand implements Callable<Integer> {
     ServerOptions server = new ServerOptions();
 
     @Mixin
+    RequestIdOption requestId = new RequestIdOption();
+
+    @Mixin
     NodeOrder order = new NodeOrder();
 
     @Option(names = "--undo", description = "let it stay after all; what moved already moves back")
@@ -38,7 +41,10 @@ final class LeaveCommand implements Callable<Integer> {
         String node = order.name(server);
         NodeChange change = server.call(client -> client.ask(
                 ClusterServiceGrpc.getLeaveNodeMethod(),
-                LeaveNodeRequest.newBuilder().setNode(node).setUndo(undo).build()));
+                requestId.on(LeaveNodeRequest.newBuilder()
+                        .setNode(node)
+                        .setUndo(undo)
+                        .build())));
         if (!undo
                 && !new NodeWait(server).until(waitSeconds, status -> !NodeWait.inRoster(status, change.getNodeId()))) {
             throw new CommandFailure(

@@ -43,6 +43,9 @@ final class PoolCommand {
         @Mixin
         ServerOptions server = new ServerOptions();
 
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
         @Parameters(paramLabel = "POOL", description = "id of the new pool")
         String id = "";
 
@@ -109,7 +112,7 @@ final class PoolCommand {
                     .build();
             CreatePoolRequest request =
                     CreatePoolRequest.newBuilder().setSpec(spec).setNode(node).build();
-            show(server, server.call(client -> client.createPool(request)));
+            show(server, server.call(client -> client.createPool(requestId.on(request))));
             return 0;
         }
     }

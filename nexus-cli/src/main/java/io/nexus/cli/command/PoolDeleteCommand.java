@@ -1,6 +1,7 @@
 package io.nexus.cli.command;
 
 import io.nexus.api.client.NexusClientException;
+import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.cli.CommandFailure;
 import io.nexus.cli.ExitCode;
@@ -14,13 +15,17 @@ final class PoolDeleteCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
+    @Mixin
+    RequestIdOption requestId = new RequestIdOption();
+
     @Parameters(paramLabel = "POOL", description = "pool id")
     String id = "";
 
     @Override
     public Integer call() {
         try {
-            var response = server.call(client -> client.deletePool(id));
+            var response = server.call(client -> client.deletePool(
+                    requestId.on(DeletePoolRequest.newBuilder().setId(id).build())));
             if (server.json()) {
                 server.show(response);
             } else {

@@ -24,6 +24,9 @@ final class PoolUpdateCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
+    @Mixin
+    RequestIdOption requestId = new RequestIdOption();
+
     @Parameters(paramLabel = "POOL", description = "pool id")
     String id = "";
 
@@ -100,7 +103,7 @@ final class PoolUpdateCommand implements Callable<Integer> {
                 .setSpec(spec)
                 .addAllFields(fields)
                 .build();
-        Pool pool = server.call(client -> client.updatePool(request));
+        Pool pool = server.call(client -> client.updatePool(requestId.on(request)));
         PoolCommand.show(server, pool);
         return 0;
     }

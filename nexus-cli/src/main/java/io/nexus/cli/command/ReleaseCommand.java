@@ -1,5 +1,6 @@
 package io.nexus.cli.command;
 
+import io.nexus.api.v1.ReleaseAllRequest;
 import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseRequest;
@@ -89,8 +90,9 @@ final class ReleaseCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.USAGE, "name a subscriber, or --gateway, or --all-of-gateway");
         }
         boolean isOfOne = decline || !(ip + duid).isEmpty() || iaid != 0 || generation != 0;
-        if (all && (isOfGateway || isOfOne || !requestId.isEmpty())) {
-            throw new CommandFailure(ExitCode.USAGE, "--all goes with a subscriber and --pool, and with nothing else");
+        if (all && (isOfGateway || isOfOne)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--all goes with a subscriber, --pool and --request-id, and with nothing else");
         }
         if (isOfGateway && isOfOne) {
             throw new CommandFailure(
@@ -136,7 +138,12 @@ final class ReleaseCommand implements Callable<Integer> {
                 .build();
         ReleaseResponse response = server.call(client -> {
             if (all) {
-                return client.bulk().releaseSubscriber(subscriber, pool);
+                return client.bulk()
+                        .releaseSubscriber(ReleaseAllRequest.newBuilder()
+                                .setSubscriberId(subscriber)
+                                .setPoolId(pool)
+                                .setRequestId(requestId)
+                                .build());
             }
             return decline ? client.decline(request) : client.release(request);
         });

@@ -20,6 +20,9 @@ final class RemoveCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
+    @Mixin
+    RequestIdOption requestId = new RequestIdOption();
+
     @Parameters(paramLabel = "NODE", description = "name, id or address")
     String node = "";
 
@@ -30,7 +33,7 @@ final class RemoveCommand implements Callable<Integer> {
     public Integer call() {
         NodeChange change = server.call(client -> client.ask(
                 ClusterServiceGrpc.getRemoveNodeMethod(),
-                RemoveNodeRequest.newBuilder().setNode(node).build()));
+                requestId.on(RemoveNodeRequest.newBuilder().setNode(node).build())));
         if (server.json()) {
             server.show(change);
         } else {

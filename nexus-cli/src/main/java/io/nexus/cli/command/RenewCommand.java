@@ -85,14 +85,16 @@ final class RenewCommand implements Callable<Integer> {
     }
 
     private int renewAll() {
-        if (!(duid + requestId).isEmpty() || iaid != 0 || generation != 0) {
+        if (!duid.isEmpty() || iaid != 0 || generation != 0) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--all goes with a subscriber, --pool and --ttl, and with nothing else");
+                    ExitCode.USAGE,
+                    "--all goes with a subscriber, --pool, --ttl and --request-id, and with nothing else");
         }
         RenewAllRequest request = RenewAllRequest.newBuilder()
                 .setSubscriberId(subscriber)
                 .setPoolId(pool)
                 .setTtlSeconds(ttlSeconds)
+                .setRequestId(requestId)
                 .build();
         RenewAllResponse response = server.call(client -> client.bulk().renewSubscriber(request));
         if (server.json()) {

@@ -5,6 +5,7 @@ import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.ReserveResponse;
+import io.nexus.api.v1.UnreserveRequest;
 import io.nexus.cli.output.Table;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -23,6 +24,9 @@ final class ReservationCommand {
     static final class Add implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
+
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
 
         @Parameters(index = "0", paramLabel = "POOL", description = "pool id")
         String pool = "";
@@ -56,6 +60,7 @@ final class ReservationCommand {
                             .setMac(mac)
                             .setDuid(duid)
                             .setIaid(iaid)
+                            .setRequestId(requestId.id)
                             .build()));
             if (server.json()) {
                 server.show(response);
@@ -106,6 +111,9 @@ final class ReservationCommand {
         @Mixin
         ServerOptions server = new ServerOptions();
 
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
         @Parameters(index = "0", paramLabel = "POOL", description = "pool id")
         String pool = "";
 
@@ -114,8 +122,11 @@ final class ReservationCommand {
 
         @Override
         public Integer call() {
-            ReserveResponse response =
-                    server.call(client -> client.reservations().unreserve(pool, ip));
+            ReserveResponse response = server.call(client -> client.reservations()
+                    .unreserve(requestId.on(UnreserveRequest.newBuilder()
+                            .setPoolId(pool)
+                            .setIp(ip)
+                            .build())));
             if (server.json()) {
                 server.show(response);
             } else {

@@ -34,6 +34,7 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
 
     private final Caller caller;
     private final CallSpec<Q, R> spec;
+    private final long startNanos;
     private final long deadlineNanos;
     private final CallEnd<R> onEnd;
 
@@ -50,6 +51,8 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
     Attempts(Caller caller, CallSpec<Q, R> spec, long deadlineNanos, CallEnd<R> onEnd) {
         this.caller = caller;
         this.spec = spec;
+        CallSpec.Earlier earlier = spec.earlier();
+        this.startNanos = earlier == null ? System.nanoTime() : earlier.sentNanos();
         this.deadlineNanos = deadlineNanos;
         this.onEnd = onEnd;
         this.perhapsDone = spec.perhapsDone();
@@ -92,7 +95,13 @@ final class Attempts<Q, R> implements Attempt.End<Q, R>, Runnable {
     }
 
     private void start(Attempt<Q, R> attempt, long nanos) {
-        attempt.start(spec.method(), spec.request(), nanos);
+        attempt.start(spec.method(), request(), nanos);
+    }
+
+    /** States the age of the first attempt once that may have been applied. */
+    private synchronized Q request() {
+        boolean isRetry = perhapsDone || (sent > 1 && RetryFields.isRetry(spec.request()));
+        return isRetry ? RetryFields.aged(spec.request(), System.nanoTime() - startNanos) : spec.request();
     }
 
     private synchronized Attempt<Q, R> begin(NodeLink link) {

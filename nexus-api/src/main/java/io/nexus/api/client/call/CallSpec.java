@@ -21,8 +21,16 @@ public record CallSpec<Q, R>(
         this(method, request, repeat, route, null);
     }
 
-    /** An attempt that was not served. */
-    public record Earlier(NodeLink link, Failure failure) {}
+    /**
+     * An attempt that was not served.
+     *
+     * @param sentNanos of {@link System#nanoTime}
+     */
+    public record Earlier(NodeLink link, Failure failure, long sentNanos) {
+        public Earlier(NodeLink link, Failure failure) {
+            this(link, failure, System.nanoTime());
+        }
+    }
 
     /** It may have been carried out before. */
     boolean perhapsDone() {

@@ -32,6 +32,9 @@ public record Failure(
     /** The client was closed. */
     public static final String CLIENT_CLOSED = "CLIENT_CLOSED";
 
+    /** The cluster may have forgotten the first attempt, so no retry can find out what became of it. */
+    public static final String RETRY_EXPIRED = "RETRY_EXPIRED";
+
     /** What is known of the effect. */
     public enum Kind {
         /** The cluster says no. Nothing was changed, and asking again gives the same answer. */
@@ -123,6 +126,6 @@ public record Failure(
 
     /** True where another attempt, at another node or later, may be served. */
     boolean isWorthRepeating() {
-        return kind != Kind.REJECTED;
+        return kind != Kind.REJECTED && !reason.equals(RETRY_EXPIRED);
     }
 }

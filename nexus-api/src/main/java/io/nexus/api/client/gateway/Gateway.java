@@ -115,7 +115,10 @@ public final class Gateway implements AutoCloseable {
                 holder,
                 given,
                 request.getRequestId(),
-                () -> done(client.allocate(request), response -> allocated(response, given.getPoolId())));
+                new AllocateAttempts(
+                        request,
+                        sent -> done(client.allocate(sent), response -> allocated(response, given.getPoolId())),
+                        System::nanoTime));
         Cached known = known(asked);
         boolean mustWait = mustWait(holder);
         if (known != null && (mustWait || goingOn.has(holder))) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Requests that could not be done, in their order for each holder; between holders there is none, nor between the pools of
- * one subscriber. The first of a holder is sent until its outcome is known, always under the same request id, then the
+ * one subscriber. The first of a holder is sent until its outcome is known or its retry has expired, always under the same request id, then the
  * next. A pool that could not be served last is asked with one request at a time, each time another holder's, to see
  * whether it is back: pools have different owners, and one that is lost must not hold up the others.
  *
@@ -163,7 +163,10 @@ final class OfflineQueue {
 
     /** @param outcome null: the request failed on a fault of ours, and counts as not done */
     private void settled(Entry entry, @Nullable Outcome<List<Allocation>> outcome) {
-        boolean done = outcome instanceof Outcome.Success || outcome instanceof Outcome.Rejected;
+        boolean done = outcome instanceof Outcome.Success
+                || outcome instanceof Outcome.Rejected
+                || (outcome instanceof Outcome.Unknown<?> unknown
+                        && unknown.reason().equals(Failure.RETRY_EXPIRED));
         synchronized (this) {
             underWay--;
             oneLess(underWayByPool, entry.pool);

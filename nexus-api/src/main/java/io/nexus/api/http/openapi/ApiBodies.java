@@ -12,6 +12,7 @@ import io.nexus.api.http.openapi.Schemas.Fields;
 
 /** The bodies of requests in both dialects under their names. */
 final class ApiBodies {
+    static final String REQUEST_ID = "up to 64 bytes; a retry with the same id has no second effect";
     private static final String TTL = "seconds; 0 or missing: as the pool says";
 
     private ApiBodies() {}
@@ -50,7 +51,12 @@ final class ApiBodies {
                         .sometimes("gateway_id", text("through which gateway; missing: as it was"))
                         .sometimes("circuit_id", text("on which circuit; missing: as it was"))
                         .schema());
-        schemas.name("RenewBodyV1", new Fields().sometimes("ttl", whole(TTL)).schema());
+        schemas.name(
+                "RenewBodyV1",
+                new Fields()
+                        .sometimes("ttl", whole(TTL))
+                        .sometimes("request_id", text(REQUEST_ID))
+                        .schema());
         schemas.name(
                 "PoolBody",
                 poolFields(new Fields()
@@ -83,6 +89,7 @@ final class ApiBodies {
                 "ReservationBody",
                 new Fields()
                         .always("ip", text())
+                        .sometimes("request_id", text(REQUEST_ID))
                         .sometimes("subscriber_id", text())
                         .sometimes("mac", text())
                         .sometimes("duid", text())
@@ -109,7 +116,8 @@ final class ApiBodies {
 
     private static Fields poolFields(Fields fields) {
         terms(
-                fields.sometimes("prefix", whole("length of what is handed out; needed for IPv6"))
+                fields.sometimes("request_id", text(REQUEST_ID))
+                        .sometimes("prefix", whole("length of what is handed out; needed for IPv6"))
                         .sometimes("gateway", text())
                         .sometimes("exclusions", list(text("an address, a prefix, or first-last")))
                         .sometimes("dns", list(text()))

@@ -89,7 +89,7 @@ final class ApiOperations {
                 .json(201, "created", ref("PoolV1"))
                 .json(200, "it exists already, with this body", ref("PoolV1"))
                 .fails(Reason.POOL_EXISTS, Reason.POOL_OVERLAPS)
-                .decided();
+                .deduplicated();
         on("GET /api/v1/pools/{id}", POOLS, "getPool", "One pool")
                 .freshness()
                 .json(200, "the pool", ref("PoolV1"))
@@ -104,11 +104,11 @@ final class ApiOperations {
                         Reason.POOL_CHANGED,
                         Reason.ADDRESS_TAKEN,
                         Reason.ADDRESS_RESERVED)
-                .decided();
+                .deduplicated();
         on("DELETE /api/v1/pools/{id}", POOLS, "deletePool", "Delete a pool that nobody has anything of")
                 .empty(204, "it is gone")
                 .fails(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL, Reason.POOL_IN_USE)
-                .decided();
+                .deduplicated();
         on("GET /api/v1/pools/{id}/reservations", POOLS, "listReservations", "What is reserved, and for whom")
                 .freshness()
                 .json(200, "the reservations", message(ListReservationsResponse.getDescriptor()))
@@ -124,11 +124,11 @@ final class ApiOperations {
                         Reason.ADDRESS_RESERVED,
                         Reason.NOT_ALLOCATABLE,
                         Reason.POOL_SEALED)
-                .decided();
+                .deduplicated();
         on("DELETE /api/v1/pools/{id}/reservations/{ip}", POOLS, "unreserve", "End a reservation")
                 .empty(204, "it is not reserved any more")
                 .fails(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL, Reason.POOL_SEALED)
-                .decided();
+                .deduplicated();
     }
 
     private void allocations() {
@@ -137,13 +137,13 @@ final class ApiOperations {
                 .json(201, "given", ref("AllocationV1"))
                 .json(200, "the subscriber has it already", ref("AllocationV1"))
                 .fails(GRANTS)
-                .decided();
+                .deduplicated();
         on("POST /api/v1/offers", ALLOCATIONS, "offer", "Offer an address, which ends by itself unless it is confirmed")
                 .takes(ref("AllocateBodyV1"))
                 .json(201, "offered", ref("AllocationV1"))
                 .json(200, "what the subscriber has already", ref("AllocationV1"))
                 .fails(GRANTS)
-                .decided();
+                .deduplicated();
         on(
                         "GET /api/v1/allocations/{subscriber}",
                         ALLOCATIONS,
@@ -168,7 +168,10 @@ final class ApiOperations {
                 .read();
         on("DELETE /api/v1/allocations/{subscriber}", ALLOCATIONS, "release", "Release what a subscriber has")
                 .query("pool_id", text(), "only in this pool")
-                .query("request_id", text(), "with pool_id: a repeat with the same one is answered the same")
+                .query(
+                        "all",
+                        flag(),
+                        "true: everything, also with a request_id, which otherwise selects one allocation")
                 .query("generation", whole(), "with pool_id: only if it was not released and given again since")
                 .query("gateway_id", text(), "with pool_id: not if it is used at another gateway by now")
                 .query("duid", text(), "with pool_id: of this DHCPv6 client")
@@ -176,18 +179,18 @@ final class ApiOperations {
                 .empty(204, "released")
                 .fails(Reason.INVALID_FIELD)
                 .fails(ENDS)
-                .decided();
+                .deduplicated();
         on("POST /api/v1/allocations/{subscriber}/renew", ALLOCATIONS, "renew", "Extend a subscriber's leases")
                 .query("pool_id", text(), "only in this pool")
                 .mayTake(ref("RenewBodyV1"))
                 .json(200, "extended", ref("AllocationV1"))
                 .fails(ENDS)
-                .decided();
+                .deduplicated();
         on("POST /api/v1/allocations/{subscriber}/confirm", ALLOCATIONS, "confirm", "Take what was offered")
                 .takes(ref("ConfirmBodyV1"))
                 .json(200, "it is an allocation now", ref("AllocationV1"))
                 .fails(ENDS)
-                .decided();
+                .deduplicated();
         on(
                         "POST /api/v1/allocations/{subscriber}/decline",
                         ALLOCATIONS,
@@ -196,7 +199,7 @@ final class ApiOperations {
                 .takes(ref("EndBodyV1"))
                 .empty(204, "it rests")
                 .fails(ENDS)
-                .decided();
+                .deduplicated();
         on(
                         "GET /api/v1/allocations/by-ip/{ip}",
                         ALLOCATIONS,

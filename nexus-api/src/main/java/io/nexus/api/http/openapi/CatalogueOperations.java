@@ -38,7 +38,7 @@ final class CatalogueOperations {
                 .json(201, "created", ref("GroupV1"))
                 .json(200, "it exists already, with these pools", ref("GroupV1"))
                 .fails(Reason.NO_SUCH_POOL, Reason.POOL_SEALED, Reason.POOL_EXISTS, Reason.POOL_EXHAUSTED)
-                .decided();
+                .deduplicated();
         on("GET /api/v1/groups/{id}", GROUPS, "getGroup", "One group")
                 .freshness()
                 .json(200, "the group", ref("GroupV1"))
@@ -49,7 +49,7 @@ final class CatalogueOperations {
                 .takes(ref("GroupChange"))
                 .json(200, "the group as it is now", ref("GroupV1"))
                 .fails(Reason.NO_SUCH_POOL, Reason.POOL_SEALED, Reason.VERSION_MISMATCH)
-                .decided();
+                .deduplicated();
         on(
                         "DELETE /api/v1/groups/{id}",
                         GROUPS,
@@ -57,7 +57,7 @@ final class CatalogueOperations {
                         "Delete a group that no ISP names; nobody loses anything")
                 .empty(204, "it is gone")
                 .fails(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL, Reason.POOL_IN_USE)
-                .decided();
+                .deduplicated();
     }
 
     private void isps() {
@@ -82,11 +82,11 @@ final class CatalogueOperations {
                         Reason.REALM_TAKEN,
                         Reason.VERSION_MISMATCH,
                         Reason.POOL_EXHAUSTED)
-                .decided();
+                .deduplicated();
         on("DELETE /api/v1/isps/{id}", ISPS, "deleteIsp", "Delete it; again there is nothing to do")
                 .header("If-Match", IF_MATCH)
                 .empty(204, "it is gone")
                 .fails(Reason.INVALID_FIELD, Reason.VERSION_MISMATCH)
-                .decided();
+                .deduplicated();
     }
 }

@@ -42,8 +42,17 @@ final class CatalogueSchemas {
                         .schema());
         schemas.name(
                 "GroupBody",
-                new Fields().always("id", text()).always("pools", pools()).schema());
-        schemas.name("GroupChange", new Fields().always("pools", pools()).schema());
+                new Fields()
+                        .always("id", text())
+                        .always("pools", pools())
+                        .sometimes("request_id", text(ApiBodies.REQUEST_ID))
+                        .schema());
+        schemas.name(
+                "GroupChange",
+                new Fields()
+                        .always("pools", pools())
+                        .sometimes("request_id", text(ApiBodies.REQUEST_ID))
+                        .schema());
     }
 
     private static ObjectNode pools() {
@@ -51,7 +60,11 @@ final class CatalogueSchemas {
     }
 
     private static void isps(Schemas schemas) {
-        schemas.name("IspBody", isp(new Fields(), false).schema());
+        schemas.name(
+                "IspBody",
+                isp(new Fields(), false)
+                        .sometimes("request_id", text(ApiBodies.REQUEST_ID))
+                        .schema());
         schemas.name("IspV1", isp(new Fields().always("id", text()), true).schema());
         schemas.name(
                 "FoundIsp",

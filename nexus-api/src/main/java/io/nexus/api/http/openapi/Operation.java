@@ -110,6 +110,16 @@ final class Operation {
                 Reason.INVARIANT_BROKEN);
     }
 
+    /** A write that the cluster deduplicates. Without a body, it takes the request id as a parameter. */
+    Operation deduplicated() {
+        if (body == null) {
+            query("request_id", Schemas.text(), ApiBodies.REQUEST_ID);
+        }
+        return header("X-Nexus-Retry-Age-Ms", "on a retry: milliseconds since the first attempt was sent")
+                .fails(Reason.INVALID_FIELD, Reason.REQUEST_ID_REUSED, Reason.RETRY_EXPIRED)
+                .decided();
+    }
+
     /** It is read from this node, or from the owners. */
     Operation read() {
         return fails(Reason.NODE_STARTING, Reason.OVERLOADED, Reason.OWNER_UNREACHABLE, Reason.OUTCOME_UNKNOWN);

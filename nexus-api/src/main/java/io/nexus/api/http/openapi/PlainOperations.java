@@ -51,32 +51,32 @@ final class PlainOperations {
                 .takes(ref("AllocateBody"))
                 .json(200, "given, now or before", message(AllocateResponse.getDescriptor()))
                 .fails(ApiOperations.GRANTS)
-                .decided();
+                .deduplicated();
         on("POST /offer", SHORT, "shortOffer", "AllocationService.Offer")
                 .takes(ref("AllocateBody"))
                 .json(200, "offered, or what there is already", message(AllocateResponse.getDescriptor()))
                 .fails(ApiOperations.GRANTS)
-                .decided();
+                .deduplicated();
         on("POST /confirm", SHORT, "shortConfirm", "AllocationService.Confirm")
                 .takes(ref("ConfirmBody"))
                 .json(200, "it is an allocation now", message(RenewResponse.getDescriptor()))
                 .fails(ApiOperations.ENDS)
-                .decided();
+                .deduplicated();
         on("POST /renew", SHORT, "shortRenew", "AllocationService.Renew")
                 .takes(ref("RenewBody"))
                 .json(200, "extended", message(RenewResponse.getDescriptor()))
                 .fails(ApiOperations.ENDS)
-                .decided();
+                .deduplicated();
         on("POST /release", SHORT, "shortRelease", "AllocationService.Release")
                 .takes(ref("EndBody"))
                 .json(200, "what was released", message(ReleaseResponse.getDescriptor()))
                 .fails(ApiOperations.ENDS)
-                .decided();
+                .deduplicated();
         on("POST /decline", SHORT, "shortDecline", "AllocationService.Decline")
                 .takes(ref("EndBody"))
                 .json(200, "what rests now", message(ReleaseResponse.getDescriptor()))
                 .fails(ApiOperations.ENDS)
-                .decided();
+                .deduplicated();
         on("GET /lookup", SHORT, "shortLookup", "LookupService: by subscriber, or by address")
                 .query("subscriber_id", text(), "either this")
                 .query("ip", text(), "or this")

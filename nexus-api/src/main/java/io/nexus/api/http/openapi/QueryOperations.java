@@ -44,7 +44,7 @@ final class QueryOperations {
                         .mayTake(ref("ReleaseGatewayBody"))
                         .json(200, "how many, in which pools", schemas.message(ReleaseGatewayResponse.getDescriptor()))
                         .fails(Reason.NO_SUCH_POOL, Reason.POOL_SEALED, Reason.REQUEST_ID_REUSED)
-                        .decided());
+                        .deduplicated());
     }
 
     private void list(String route, Operation operation) {

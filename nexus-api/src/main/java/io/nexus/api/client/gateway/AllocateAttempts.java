@@ -1,0 +1,47 @@
+package io.nexus.api.client.gateway;
+
+import io.nexus.api.client.Outcome;
+import io.nexus.api.client.call.RetryFields;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.Allocation;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends one allocate, possibly many times from the offline queue. After an unknown outcome every further call states its
+ * age, so the cluster does not apply it again beyond the deduplication window. An allocate that certainly was not applied
+ * can wait for any time. Releases need no age, because they name a generation.
+ *
+ * <p>At most one call is in flight at a time.
+ */
+final class AllocateAttempts implements OfflineQueue.Request {
+    private final AllocateRequest request;
+    private final Function<AllocateRequest, CompletableFuture<Outcome<List<Allocation>>>> send;
+    private final LongSupplier nanoClock;
+    private volatile boolean perhapsApplied;
+    private volatile long firstSentNanos;
+
+    AllocateAttempts(
+            AllocateRequest request,
+            Function<AllocateRequest, CompletableFuture<Outcome<List<Allocation>>>> send,
+            LongSupplier nanoClock) {
+        this.request = request;
+        this.send = send;
+        this.nanoClock = nanoClock;
+        this.perhapsApplied = request.getRetryAgeMs() > 0;
+        this.firstSentNanos = nanoClock.getAsLong();
+    }
+
+    @Override
+    public CompletableFuture<Outcome<List<Allocation>>> get() {
+        long now = nanoClock.getAsLong();
+        if (perhapsApplied) {
+            return send.apply(RetryFields.aged(request, now - firstSentNanos));
+        }
+        firstSentNanos = now;
+        return send.apply(request)
+                .whenComplete((outcome, thrown) -> perhapsApplied = outcome instanceof Outcome.Unknown);
+    }
+}

@@ -1,0 +1,99 @@
+package io.nexus.api.service;
+
+import io.nexus.api.consensus.CommandRouter;
+import io.nexus.api.error.Problem;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.Receipt;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The request id and retry age of one mutating call. It wraps the call's commands so that a retry has no second effect,
+ * as far as the cluster's feature level allows. Immutable.
+ */
+public final class Idempotency {
+    /** A call without a request id. Only the router's own retries of it are recognised. */
+    public static final Idempotency NONE = new Idempotency(null, 0, 0);
+
+    /** Any larger age is treated as this one, which is far beyond the window and cannot overflow. */
+    private static final long AGE_MILLIS_MAX = TimeUnit.DAYS.toMillis(365);
+
+    private final @Nullable String requestId;
+    private final long retryAgeMillis;
+    private final long receivedNanos;
+
+    private Idempotency(@Nullable String requestId, long retryAgeMillis, long receivedNanos) {
+        this.requestId = requestId;
+        this.retryAgeMillis = retryAgeMillis;
+        this.receivedNanos = receivedNanos;
+    }
+
+    /**
+     * Throws a {@code ProblemException} that names an invalid field.
+     *
+     * @param requestId empty: none
+     * @param retryAgeMillis time since the caller sent the first attempt; 0: this is the first attempt
+     */
+    public static Idempotency of(String requestId, long retryAgeMillis) {
+        String id = RequestRules.requestId(requestId);
+        if (retryAgeMillis < 0) {
+            throw Problem.field("retry_age_ms", "must not be negative: %d", retryAgeMillis)
+                    .exception();
+        }
+        if (id == null && retryAgeMillis > 0) {
+            throw Problem.field("retry_age_ms", "needs the request_id of the first attempt")
+                    .exception();
+        }
+        return id == null ? NONE : new Idempotency(id, Math.min(retryAgeMillis, AGE_MILLIS_MAX), System.nanoTime());
+    }
+
+    @Nullable
+    String requestId() {
+        return requestId;
+    }
+
+    boolean isRetry() {
+        return retryAgeMillis > 0;
+    }
+
+    /** True if the caller gave a request id and the engines can store receipts for it. */
+    boolean hasReceipts(CommandRouter router) {
+        return requestId != null && router.featureLevel() >= FeatureLevel.LEVEL_1;
+    }
+
+    /**
+     * Wraps a command that the engine does not remember by itself.
+     *
+     * @param request the values that must be equal in a retry; their {@code toString} must be the same on every node
+     */
+    Command once(CommandRouter router, Command command, @Nullable Object... request) {
+        if (router.featureLevel() < FeatureLevel.LEVEL_1) {
+            return withAge(router, command);
+        }
+        int fingerprint = 0;
+        for (Object value : request) {
+            fingerprint = 31 * fingerprint + String.valueOf(value).hashCode();
+        }
+        return withAge(router, new DedupCommand.Once(command, fingerprint));
+    }
+
+    /**
+     * Adds the age of a retry to a command. At feature level 0 the engine cannot check it, so this method throws
+     * RETRY_EXPIRED for an age beyond the longest window.
+     */
+    Command withAge(CommandRouter router, Command command) {
+        if (!isRetry()) {
+            return command;
+        }
+        long ageMillis = retryAgeMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - receivedNanos);
+        if (router.featureLevel() >= FeatureLevel.LEVEL_1) {
+            return new DedupCommand.Retry(command, ageMillis);
+        }
+        if (ageMillis >= DedupCommand.WINDOW_MILLIS_MAX) {
+            throw PoolCommands.problem(Receipt.expired(ageMillis, DedupCommand.WINDOW_MILLIS_MAX));
+        }
+        return command;
+    }
+}

@@ -1,0 +1,76 @@
+package io.nexus.api.service;
+
+import io.nexus.api.consensus.CommandRouter;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.StatusTable;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Allocation;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+
+/**
+ * Keeps a retry to the targets of its first attempt. A call that first looks up what to change, such as the release of
+ * everything a subscriber holds, would otherwise also change what was created since. Thread-safe, never blocks.
+ *
+ * <p>Pinning must not cost availability. If the Raft group that stores the pin does not answer in half of the remaining
+ * time, a first attempt goes on without a pin. A call that states a retry age fails instead.
+ */
+record TargetPins(CommandRouter router) {
+    /** Spreads the bits of pool instance and generation before the unit is added. */
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
+    /** The deadline for a pinning command. */
+    static long deadline(Idempotency idempotency, long deadlineNanos) {
+        return idempotency.isRetry() ? deadlineNanos : deadlineNanos - (deadlineNanos - System.nanoTime()) / 2;
+    }
+
+    /** True if the call may go on without a pin after this failure. */
+    static boolean maySkip(Idempotency idempotency, Problem problem) {
+        return !idempotency.isRetry() && StatusTable.row(problem.reason()).retryable();
+    }
+
+    /** Identifies one allocation; a later allocation of the same address has another key. */
+    static long key(Allocation allocation) {
+        return ((long) allocation.instance() << 32 | allocation.causalLength()) * GOLDEN_RATIO + allocation.unit();
+    }
+
+    /** Returns those of the targets that the first attempt had too. */
+    <T> CompletableFuture<List<T>> retain(
+            int segment,
+            long commandId,
+            Idempotency idempotency,
+            List<T> targets,
+            ToLongFunction<T> key,
+            long deadlineNanos) {
+        List<Long> keys = targets.stream().map(key::applyAsLong).toList();
+        return pin(segment, commandId, idempotency, keys, deadlineNanos).thenApply(first -> {
+            Set<Long> pinned = new HashSet<>(first);
+            return targets.stream()
+                    .filter(target -> pinned.contains(key.applyAsLong(target)))
+                    .toList();
+        });
+    }
+
+    /** Returns the values that the first attempt passed. */
+    CompletableFuture<List<Long>> pin(
+            int segment, long commandId, Idempotency idempotency, List<Long> values, long deadlineNanos) {
+        if (!idempotency.hasReceipts(router)) {
+            return CompletableFuture.completedFuture(values);
+        }
+        return GroupPorts.either(
+                router.submit(
+                        segment,
+                        commandId,
+                        idempotency.once(router, new DedupCommand.Pin(values)),
+                        deadline(idempotency, deadlineNanos)),
+                decided ->
+                        CompletableFuture.completedFuture(((Outcome.Pinned) PoolCommands.accepted(decided)).targets()),
+                problem -> maySkip(idempotency, problem)
+                        ? CompletableFuture.completedFuture(values)
+                        : CompletableFuture.failedFuture(problem.exception()));
+    }
+}

@@ -1,0 +1,227 @@
+package io.nexus.api.retry;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.nexus.api.backup.RestoreEndpoint;
+import io.nexus.api.client.call.Failure;
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.grpc.AllocationEndpoint;
+import io.nexus.api.grpc.ClusterEndpoint;
+import io.nexus.api.grpc.GatewayEndpoint;
+import io.nexus.api.grpc.GroupEndpoint;
+import io.nexus.api.grpc.GrpcServer;
+import io.nexus.api.grpc.IspEndpoint;
+import io.nexus.api.grpc.LoopbackGrpc;
+import io.nexus.api.grpc.PoolEndpoint;
+import io.nexus.api.grpc.RecordEndpoint;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.GroupFinder;
+import io.nexus.api.service.GroupReader;
+import io.nexus.api.service.LonePools;
+import io.nexus.api.service.MembershipService;
+import io.nexus.api.service.PoolFinder;
+import io.nexus.api.service.RecordKind;
+import io.nexus.api.service.Restoring;
+import io.nexus.api.service.RestoringCatalogue;
+import io.nexus.statemachine.catalogue.CatalogueKeys;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.SeatKeys;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** A {@link LocalCluster} behind the real gRPC endpoints, which a test calls by RPC name. */
+final class RetryCluster implements AutoCloseable {
+    /** Catalogue rows that only track requests: CREATION, REMOVAL and RECEIPT. */
+    private static final Set<Integer> REQUEST_ROWS = Set.of(0x2F, 0x31, CatalogueKeys.RECEIPT);
+
+    final LocalCluster cluster = new LocalCluster();
+    private final Map<String, MethodDescriptor<?, ?>> methods = new HashMap<>();
+    private final GrpcServer server;
+    private final ManagedChannel channel;
+
+    /** @param reason empty for a success */
+    record Result(Message response, String reason) {
+        boolean isSuccess() {
+            return reason.isEmpty();
+        }
+    }
+
+    RetryCluster() {
+        CommandIds ids = new CommandIds();
+        ClusterView roster = new Roster(List.of(LocalCluster.plan().nodes().get(0), admit("n1"), admit("n2")));
+        PoolFinder pools = new PoolFinder(cluster.directory, cluster.router, ids, cluster.nanoClock::get);
+        GroupFinder groups = new GroupFinder(
+                cluster.catalogueDirectory.further(), pools, cluster.router, ids, cluster.nanoClock::get);
+        GroupReader reader = new GroupReader(cluster.store, cluster.directory, Runnable::run);
+        BindableService[] services = {
+            new AllocationEndpoint(cluster.allocations, cluster.lookupService),
+            new GatewayEndpoint(cluster.gateways),
+            new PoolEndpoint(cluster.pools, cluster.lookupService),
+            new GroupEndpoint(cluster.catalogue.groups(), cluster.pools),
+            new IspEndpoint(cluster.catalogue.isps()),
+            new RecordEndpoint(cluster.records),
+            new ClusterEndpoint(
+                    cluster.cluster,
+                    new MembershipService(
+                            roster,
+                            cluster.router,
+                            ids,
+                            3,
+                            () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
+                            roster.plan().nodes().get(0))),
+            new RestoreEndpoint(
+                    new Restoring(pools, cluster.router, ids, new LonePools(roster, 3)),
+                    new RestoringCatalogue(groups, pools, cluster.router, ids, reader),
+                    null)
+        };
+        for (BindableService service : services) {
+            service.bindService()
+                    .getServiceDescriptor()
+                    .getMethods()
+                    .forEach(method -> methods.put(method.getBareMethodName(), method));
+        }
+        try {
+            server = LoopbackGrpc.serve(cluster, services);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.port())
+                .usePlaintext()
+                .directExecutor()
+                .build();
+    }
+
+    private NodeEntry admit(String name) {
+        NodeEntry node = new NodeEntry(name, name, name + ":2", name + ":3", name + ":0", name + ":1");
+        for (Command command : List.of(
+                new Command.IssueToken(name, cluster.clockMillis.get() + 1_000),
+                new Command.AdmitNode(node, name),
+                new Command.MarkNode(name, null, NodeStanding.ACTIVE))) {
+            cluster.router.submit(0, 0, command, LocalCluster.deadline()).join();
+        }
+        return node;
+    }
+
+    int port() {
+        return server.port();
+    }
+
+    /** Parses a request from protobuf text format. */
+    Message request(String rpc, String text) {
+        Message prototype = (Message)
+                ((MethodDescriptor.PrototypeMarshaller<?>) methods.get(rpc).getRequestMarshaller())
+                        .getMessagePrototype();
+        Message.Builder builder = prototype.newBuilderForType();
+        try {
+            TextFormat.merge(text, builder);
+        } catch (TextFormat.ParseException e) {
+            throw new IllegalArgumentException(text, e);
+        }
+        return builder.build();
+    }
+
+    @SuppressWarnings("unchecked") // every method takes and returns a message
+    Result call(String rpc, Message request) {
+        MethodDescriptor<Message, Message> method = (MethodDescriptor<Message, Message>) methods.get(rpc);
+        try {
+            return new Result(ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, request), "");
+        } catch (StatusRuntimeException e) {
+            String reason = Failure.of(e, true).reason();
+            if (reason.isEmpty() || reason.equals("INVARIANT_BROKEN")) {
+                throw new AssertionError(rpc + " " + request, e);
+            }
+            return new Result(null, reason);
+        }
+    }
+
+    Result call(String rpc, String text) {
+        return call(rpc, request(rpc, text));
+    }
+
+    /** Fails the test unless the call succeeds. */
+    Message succeed(String rpc, String text) {
+        Result result = call(rpc, text);
+        if (!result.isSuccess()) {
+            throw new AssertionError(rpc + " " + text + ": " + result.reason());
+        }
+        return result.response();
+    }
+
+    /** False for rows that only track requests or cache a pool group's revision. */
+    static boolean isState(byte[] key) {
+        byte kind = RowKeys.kind(key);
+        return kind != RowKeys.RECENT
+                && !REQUEST_ROWS.contains((int) kind)
+                && (kind != RowKeys.SEAT || SeatKeys.isSeat(key));
+    }
+
+    /** All state rows of all segments, and all records with their versions. */
+    Map<String, String> state() {
+        HexFormat hex = HexFormat.of();
+        Map<String, String> state = new TreeMap<>();
+        LocalCluster.segments()
+                .forEach(segment -> cluster.store.segment(segment).scan(new byte[0], (key, value) -> {
+                    if (isState(key)) {
+                        state.put(hex.formatHex(key) + " in segment " + segment, hex.formatHex(value));
+                    }
+                }));
+        for (RecordKind kind : RecordKind.values()) {
+            cluster.records
+                    .list(kind, "", "", 0)
+                    .join()
+                    .views()
+                    .forEach(view ->
+                            state.put(kind + " " + view.id(), view.version().text()));
+        }
+        return state;
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+        server.close();
+        cluster.close();
+    }
+
+    /** Three nodes, of which n2 is down and so may be removed. */
+    private record Roster(List<NodeEntry> nodes) implements ClusterView {
+        @Override
+        public String selfId() {
+            return LocalCluster.NODE;
+        }
+
+        @Override
+        public ClusterPlan plan() {
+            return LocalCluster.plan().next(nodes, LocalCluster.plan().seats());
+        }
+
+        @Override
+        public Liveness liveness(String nodeId) {
+            return new Liveness(nodeId.equals("n2") ? State.DOWN : State.UP, 0);
+        }
+
+        @Override
+        public long stalenessMillis(int segment) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.nexus.api.retry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexus.statemachine.model.FeatureLevel;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A retry has no second effect, for every mutating call. {@code -Dseed=N} repeats one run; {@code -Dnexus.seeds=N} sets
+ * the number of runs.
+ *
+ * <p>A new RPC or command type fails this test until {@link RandomCalls} produces it or a list below explains why not.
+ */
+final class RetryProperties {
+    private static final int RUNS = 6;
+    private static final int STEPS = 700;
+
+    private static final Set<String> READ_ONLY_RPCS = Set.of(
+            "LookupBySubscriber",
+            "LookupByIP",
+            "WhoHad",
+            "Explain",
+            "Audit",
+            "Digests",
+            "Verify",
+            "DescribeBackup",
+            "ReadSegment",
+            "ReadRecords",
+            "Status",
+            "GetHashring",
+            "GetGroup",
+            "ListGroups",
+            "GetIsp",
+            "ListIsps",
+            "Get",
+            "List",
+            "GetPool",
+            "ListPools",
+            "ListReservations",
+            "ListAllocations",
+            "StreamAllocations",
+            "GetSubscriber",
+            "ListSubscribers",
+            "GetSession",
+            "ListSessions",
+            "GetDevice",
+            "ListDevices",
+            "ListConflicts",
+            "Inspect",
+            "TellFound",
+            "DescribeLogs",
+            "ReadLog",
+            "GetUpgradeStatus",
+            "Watch");
+
+    private static final Set<String> RPCS_WITHOUT_REQUEST_ID = Set.of(
+            // Carries the requests of AllocationService to the same service methods.
+            "Calls",
+            // The backup id and a row counter mark the progress: RestoreProperties, BackupRestoreTest.
+            "RestoreRows",
+            "RestoreRecords",
+            // Each names an incarnation, which never comes back.
+            "Recover",
+            "AgreeMeta",
+            "KeepFound",
+            // A join token admits one node id.
+            "Join",
+            // The feature level never goes down.
+            "FinalizeUpgrade");
+
+    private static final Set<String> COMMANDS_OF_NO_CALL = Set.of(
+            // Read only.
+            "Foresee",
+            "FindIsp",
+            // The leader proposes these by itself, and the engine checks each target again.
+            "FinishRelease",
+            "ForgetHistory",
+            "ForgetClaim",
+            "ShrinkPool",
+            // Ends one generation of an offer after two concurrent allocates: GroupWalkProperties.
+            "LeaveSeat",
+            // Of the RPCs without a request id.
+            "RestoreRows",
+            "NoteRecords",
+            "BeginIncarnation",
+            "AdoptOrphans",
+            "EndPool",
+            "RecoverSegment",
+            "AdoptPools",
+            "PoolsPage",
+            "AdmitNode",
+            "RaiseFeatureLevel",
+            // Nodes propose these for the topology. Each names a cluster id, a node id, a plan version or a move id.
+            "FoundCluster",
+            "ReplaceNode",
+            "BeginMove",
+            "AdvanceMove",
+            "PreferOwner",
+            "ChangeNodeAddresses");
+
+    @Test
+    void retryOfAnyCall_atAnyLaterTime_changesNothing() throws Exception {
+        Long given = Long.getLong("seed");
+        int runs = given != null ? 1 : Integer.getInteger("nexus.seeds", RUNS);
+        Set<String> rpcs = new HashSet<>();
+        Set<String> commandTypes = new HashSet<>();
+        int expired = 0;
+        for (int run = 0; run < runs; run++) {
+            long seed = given != null ? given : run;
+            try (RetrySimulation simulation = new RetrySimulation(seed, FeatureLevel.HIGHEST)) {
+                for (int step = 0; step < STEPS; step++) {
+                    simulation.step();
+                }
+                rpcs.addAll(simulation.retriedRpcs);
+                commandTypes.addAll(simulation.commandTypes);
+                expired += simulation.expiredRetries;
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("failed with -Dseed=" + seed, e);
+            }
+        }
+        if (runs < RUNS) {
+            return; // too few steps to reach everything
+        }
+        assertThat(expired).as("retries beyond the window").isPositive();
+        rpcs.addAll(READ_ONLY_RPCS);
+        rpcs.addAll(RPCS_WITHOUT_REQUEST_ID);
+        assertThat(rpcs)
+                .as("RPCs that were retried or are listed")
+                .containsExactlyInAnyOrderElementsOf(ApiInventory.rpcs());
+        commandTypes.addAll(COMMANDS_OF_NO_CALL);
+        assertThat(commandTypes)
+                .as("command types that were applied or are listed")
+                .containsExactlyInAnyOrderElementsOf(ApiInventory.commandTypes());
+    }
+
+    /** Level 0 lacks most of the deduplication, so the property must fail there. */
+    @Test
+    void simulation_detectsASecondEffect() {
+        try (RetrySimulation simulation = new RetrySimulation(0, FeatureLevel.BASE)) {
+            assertThatThrownBy(() -> {
+                        for (int step = 0; step < STEPS; step++) {
+                            simulation.step();
+                        }
+                    })
+                    .hasMessageContaining("the last retry changed");
+        }
+    }
+
+    /** The router of the test fails on any command above the level. */
+    @Test
+    void everyCallWithARequestId_worksAtLevel0() {
+        try (RetrySimulation simulation = new RetrySimulation(1, FeatureLevel.BASE)) {
+            for (int step = 0; step < 5_000 && !simulation.succeededRpcs.equals(simulation.rpcs()); step++) {
+                simulation.newCall();
+            }
+            assertThat(simulation.succeededRpcs).containsExactlyInAnyOrderElementsOf(simulation.rpcs());
+        }
+    }
+}

@@ -1,0 +1,217 @@
+package io.nexus.api.retry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import io.nexus.api.client.call.RetryFields;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.local.LocalRouter;
+import io.nexus.statemachine.command.CatalogueCommand.GiveUpRemoval;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.DedupCommand.Retry;
+import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.RowKeys;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** One seeded run: random calls, mixed with retries of earlier calls and commands that must leave the state as it is. */
+final class RetrySimulation implements AutoCloseable {
+    private static final long WINDOW_MILLIS = DedupCommand.WINDOW_MILLIS_MAX;
+
+    /** A retry gets these rejections again. After any other rejection, it may take effect for the first time. */
+    private static final Set<String> FINAL_REASONS =
+            Set.of("NO_SUCH_ALLOCATION", "GENERATION_CHANGED", "VERSION_MISMATCH");
+
+    /** These send commands in parallel, so a seed does not decide which one is the n-th. */
+    private static final Set<String> CONCURRENT_RPCS = Set.of("ReleaseAll", "RenewAll", "ReleaseGateway");
+
+    /** The RPCs that succeeded and were retried afterwards. */
+    final Set<String> retriedRpcs = new HashSet<>();
+
+    final Set<String> succeededRpcs = new HashSet<>();
+    final Set<String> commandTypes = ConcurrentHashMap.newKeySet();
+    int expiredRetries;
+
+    private final RetryCluster nexus = new RetryCluster();
+    private final LocalCluster cluster = nexus.cluster;
+    private final Random random;
+    private final RandomCalls calls;
+    private final List<Call> history = new ArrayList<>();
+    private final List<LocalRouter.LogEntry> commands = new CopyOnWriteArrayList<>();
+    private final List<String> trace = new ArrayList<>();
+
+    private static final class Call {
+        final String rpc;
+        final Message request;
+        final long sentMillis;
+        boolean isFinal;
+        boolean succeeded;
+
+        Call(String rpc, Message request, long sentMillis) {
+            this.rpc = rpc;
+            this.request = request;
+            this.sentMillis = sentMillis;
+        }
+    }
+
+    RetrySimulation(long seed, int featureLevel) {
+        random = new Random(seed);
+        calls = new RandomCalls(nexus, random);
+        cluster.router.featureLevel(featureLevel);
+        calls.setUp();
+        cluster.router.log(this::applied);
+    }
+
+    Set<String> rpcs() {
+        return calls.rpcs();
+    }
+
+    private void applied(LocalRouter.LogEntry entry) {
+        Command command = entry.envelope().command();
+        commandTypes.add(command.getClass().getSimpleName());
+        commandTypes.add(DedupCommand.unwrap(command).getClass().getSimpleName());
+        boolean changedState =
+                entry.applied().updates().stream().anyMatch(update -> RetryCluster.isState(update.key()));
+        if (changedState && !(command instanceof Command.Expire)) {
+            commands.add(entry);
+        }
+    }
+
+    void step() {
+        int choice = random.nextInt(100);
+        if (choice < 45 || history.isEmpty()) {
+            newCall();
+        } else if (choice < 85) {
+            retryCall(recent(history));
+        } else if (choice < 96 && !commands.isEmpty()) {
+            retryCommand(recent(commands));
+        } else if (choice < 99) {
+            trace.add("reload");
+            cluster.router.reload();
+        } else {
+            pass(random.nextInt(3) == 0 ? 700 : 100);
+        }
+    }
+
+    void newCall() {
+        pass(1);
+        String rpc = calls.nextRpc();
+        Message request = nexus.request(rpc, calls.request(rpc));
+        // The router must also deduplicate its own retries of calls that have no request id.
+        boolean isAnonymous = random.nextInt(8) == 0;
+        Call call = new Call(
+                rpc,
+                isAnonymous ? request : RetryFields.withRequestId(request, "r" + trace.size()),
+                cluster.clockMillis.get());
+        if (!isAnonymous && !CONCURRENT_RPCS.contains(rpc) && random.nextInt(5) == 0) {
+            // The call stops after one of its commands, as if the node had crashed there.
+            AtomicInteger countdown = new AtomicInteger(random.nextInt(5));
+            cluster.router.loseAnswers(
+                    command -> !(command instanceof GiveUpRemoval) && countdown.getAndDecrement() == 0);
+        }
+        send(call, call.request);
+        cluster.router.loseAnswers(command -> false);
+        if (!isAnonymous && !call.isFinal && rpc.endsWith("Pool")) {
+            // Any later call may deliver a half-written pool revision to its segment, which would look like an effect.
+            retryCall(call);
+        }
+        if (!isAnonymous) {
+            history.add(call);
+        }
+    }
+
+    private void retryCall(Call call) {
+        pass(1);
+        long ageMillis = cluster.clockMillis.get() - call.sentMillis;
+        boolean statesAge = ageMillis >= WINDOW_MILLIS || random.nextBoolean();
+        Message retry =
+                statesAge ? RetryFields.aged(call.request, TimeUnit.MILLISECONDS.toNanos(ageMillis)) : call.request;
+        if (!call.isFinal) {
+            send(call, retry);
+            return;
+        }
+        Map<String, String> before = nexus.state();
+        String reason = nexus.call(call.rpc, retry).reason();
+        trace.add("retry " + describe(call, retry, reason));
+        assertSame(before, nexus.state());
+        if (reason.equals("RETRY_EXPIRED")) {
+            assertThat(ageMillis).as("age of an expired retry").isGreaterThan(WINDOW_MILLIS - 10_000);
+            expiredRetries++;
+        }
+        if (call.succeeded) {
+            retriedRpcs.add(call.rpc);
+        }
+    }
+
+    private void send(Call call, Message request) {
+        String reason = nexus.call(call.rpc, request).reason();
+        trace.add(describe(call, request, reason));
+        call.succeeded = reason.isEmpty();
+        call.isFinal = call.succeeded || FINAL_REASONS.contains(reason);
+        if (call.succeeded) {
+            succeededRpcs.add(call.rpc);
+        }
+    }
+
+    /** Proposes a command again under its id, as the router does after an unknown outcome. */
+    private void retryCommand(LocalRouter.LogEntry entry) {
+        pass(1);
+        Command command = entry.envelope().command();
+        long ageMillis = cluster.clockMillis.get() - entry.applied().clockMillis();
+        boolean statesAge = Retry.dependsOnWindow(command) && cluster.router.featureLevel() >= FeatureLevel.LEVEL_1;
+        Command retry = statesAge ? Retry.of(command, ageMillis) : command;
+        Map<String, String> before = nexus.state();
+        trace.add("router retries " + retry);
+        cluster.router
+                .submit(entry.segment(), entry.envelope().commandId(), retry, LocalCluster.deadline())
+                .join();
+        Map<String, String> after = nexus.state();
+        if (command instanceof SeatCommand.ClaimSeat) {
+            // A late claim names an allocation that has ended. The next call drops it; it gives nobody an address.
+            String claims = "%02x".formatted(RowKeys.SEAT);
+            List.of(before, after).forEach(state -> state.keySet().removeIf(key -> key.startsWith(claims)));
+        }
+        assertSame(before, after);
+    }
+
+    private void assertSame(Map<String, String> before, Map<String, String> after) {
+        if (!before.equals(after)) {
+            Set<String> changed = new TreeSet<>(before.keySet());
+            changed.addAll(after.keySet());
+            changed.removeIf(key -> before.containsKey(key) && before.get(key).equals(after.get(key)));
+            throw new AssertionError("the last retry changed " + changed + ":\n"
+                    + String.join("\n", trace.subList(Math.max(0, trace.size() - 60), trace.size())));
+        }
+    }
+
+    private static String describe(Call call, Message request, String reason) {
+        return call.rpc + " " + request.toString().replace('\n', ' ') + "-> " + (reason.isEmpty() ? "OK" : reason);
+    }
+
+    /** Prefers the last entries, which are inside the window. */
+    private <T> T recent(List<T> entries) {
+        int range = random.nextInt(4) == 0 ? entries.size() : Math.min(entries.size(), 30);
+        return entries.get(entries.size() - 1 - random.nextInt(range));
+    }
+
+    private void pass(long seconds) {
+        cluster.nanoClock.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+        cluster.passSeconds(seconds);
+    }
+
+    @Override
+    public void close() {
+        nexus.close();
+    }
+}
