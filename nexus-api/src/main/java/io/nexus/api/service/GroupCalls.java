@@ -193,11 +193,9 @@ final class GroupCalls {
         long questionDeadline = ids.isEnd() ? deadlineNanos : TargetPins.deadline(idempotency, deadlineNanos);
         return GroupPorts.either(
                 ports.seatOnce(group, owner, ids.seat(), idempotency, questionDeadline),
-                told -> told.seat()
-                        // A replay stays with its first answer, even if that pool has left the group since.
-                        .filter(seat -> told.isReplay() || group.pool(seat.instance()) != null)
-                        .map(seat -> perform(group, seat, ids, deed, deadlineNanos))
-                        .orElseGet(() -> atHeld(group, owner, ids, deed, deadlineNanos)),
+                told -> usable(group, told, ids, deadlineNanos)
+                        .thenCompose(usable -> usable.map(seat -> perform(group, seat, ids, deed, deadlineNanos))
+                                .orElseGet(() -> atHeld(group, owner, ids, deed, deadlineNanos))),
                 problem -> {
                     if (problem.reason() == Reason.POOL_CHANGED && round < GroupPorts.ROUNDS_MAX) {
                         return ports.again(group.entry(), deadlineNanos)
@@ -207,6 +205,14 @@ final class GroupCalls {
                             ? atSeat(group, owner, ids, deed, deadlineNanos)
                             : CompletableFuture.failedFuture(problem.exception());
                 });
+    }
+
+    /** A seat in a pool outside the group is skipped. A replay decides as its first attempt did, whatever the members are now. */
+    private CompletableFuture<Optional<Allocation>> usable(
+            Found group, GroupPorts.Told told, Ids ids, long deadlineNanos) {
+        return told.isReplay() && told.seat().isPresent()
+                ? pinFirst(group, List.of(told.seat().get()), ids, deadlineNanos)
+                : CompletableFuture.completedFuture(told.seat().filter(seat -> group.pool(seat.instance()) != null));
     }
 
     /** Finds an allocation that was made without the group. The home pins the choice. */

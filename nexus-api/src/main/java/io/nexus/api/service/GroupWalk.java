@@ -34,6 +34,11 @@ final class GroupWalk {
     private static final Set<Reason> NEXT =
             EnumSet.of(Reason.POOL_EXHAUSTED, Reason.POOL_DRAINING, Reason.POOL_SEALED, Reason.NO_SUCH_POOL);
 
+    /** What the first attempt did with the claim that the home named. */
+    private static final long USED = 0;
+
+    private static final long SKIPPED = 1;
+
     private final GroupPorts ports;
     private final GroupWish wish;
     private final long deadlineNanos;
@@ -107,7 +112,9 @@ final class GroupWalk {
                         return follow(new GroupReader.Known(null, known.held(), known.rights()));
                     }
                     Allocation claimed = known.claimed();
-                    if (claimed == null || !TargetPins.maySkip(wish.idempotency(), problem)) {
+                    if (claimed == null
+                            || group.pool(claimed.instance()) == null
+                            || !TargetPins.maySkip(wish.idempotency(), problem)) {
                         return changed(problem);
                     }
                     pinned = SeatCommand.Holding.of(claimed); // a claimed address is kept without the home
@@ -333,15 +340,39 @@ final class GroupWalk {
     /** Goes on with the home's answer to a {@code TakeSeat}. */
     private CompletableFuture<Granted> told(GroupPorts.Told told) {
         Allocation seat = told.seat().orElseThrow();
-        if (told.isReplay() && group.pool(seat.instance()) == null) {
-            return failed(Problem.of(
-                    Reason.REQUEST_ID_REUSED,
-                    "request_id was used before for an allocation in pool %s, which has left group %s since",
-                    seat.poolId(),
-                    group.entry().id()));
+        boolean isMember = group.pool(seat.instance()) != null;
+        if (!pins || isInHome(seat) || (isMember && !told.isReplay())) {
+            return accept(seat);
         }
+        // A claim in a pool outside the group is skipped without asking that pool, so the home records the skip.
+        // Otherwise a retry would use the claim once the pool is back in the group.
+        List<Long> decision = List.of(told.isReplay() ? USED : SKIPPED);
+        return new TargetPins(ports.router())
+                .pin(group.entry().home(), CommandIds.after(~commandId), wish.idempotency(), decision, deadlineNanos)
+                .thenCompose(first -> first.get(0) == SKIPPED ? skip(seat, told.isReplay()) : reuse(seat, isMember));
+    }
+
+    private CompletableFuture<Granted> accept(Allocation seat) {
         pinned = SeatCommand.Holding.of(seat);
         return sits(seat);
+    }
+
+    private CompletableFuture<Granted> skip(Allocation seat, boolean isReplay) {
+        if (!isReplay) {
+            return drop(seat);
+        }
+        unpin(); // the claim may be in use again by now
+        return askHome(pools.get(0), () -> next(0));
+    }
+
+    private CompletableFuture<Granted> reuse(Allocation seat, boolean isMember) {
+        return isMember
+                ? accept(seat)
+                : failed(Problem.of(
+                        Reason.REQUEST_ID_REUSED,
+                        "request_id was used before for an allocation in pool %s, which has left group %s since",
+                        seat.poolId(),
+                        group.entry().id()));
     }
 
     private CompletableFuture<Granted> offer(PoolEntry pool, int index) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.local.LocalRouter;
 import io.nexus.api.local.Wire;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
@@ -15,8 +16,10 @@ import io.nexus.api.v1.Pool;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.RowKeys;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -172,6 +175,51 @@ final class RetryCasesTest {
         assertThat(nexus.call("Renew", S_IN_G + "request_id: '2' retry_age_ms: 5")
                         .reason())
                 .isEqualTo("NO_LEADER");
+    }
+
+    @Test
+    void firstAllocate_withARequestId_isOneUnwrappedCommand_andStoresNoReceipt() {
+        nexus.succeed("CreatePool", CREATE_Z);
+        List<LocalRouter.LogEntry> log = new CopyOnWriteArrayList<>();
+        cluster.router.log(log::add);
+
+        nexus.succeed("Allocate", "subscriber_id: 's' pool_id: 'z' request_id: 'x'");
+
+        assertThat(log).hasSize(1);
+        assertThat(log.get(0).envelope().command()).isInstanceOf(Command.Allocate.class);
+        assertThat(log.get(0).applied().updates())
+                .extracting(update -> RowKeys.kind(update.key()))
+                .containsExactlyInAnyOrder(RowKeys.COUNTERS, RowKeys.ALLOCATION);
+    }
+
+    @Test
+    void allocateThatSkippedAClaimOutsideTheGroup_retriedAfterThePoolIsBack_changesNothing() {
+        groupWithAFullHome();
+        nexus.succeed("Allocate", S_IN_G + "gateway_id: 'bng-1'");
+        nexus.succeed("Release", "subscriber_id: 'first' pool_id: 'a'");
+        nexus.succeed("UpdateGroup", "id: 'g' pools: ['a']");
+        String request = S_IN_G + "gateway_id: 'bng-2' request_id: 'x'";
+        AllocateResponse first = (AllocateResponse) nexus.succeed("Allocate", request);
+        nexus.succeed("UpdateGroup", "id: 'g' pools: ['a', 'b']");
+        Map<String, String> before = nexus.state();
+
+        AllocateResponse retry = (AllocateResponse) nexus.succeed("Allocate", request);
+
+        assertThat(retry.getAllocation()).isEqualTo(first.getAllocation());
+        assertThat(nexus.state()).isEqualTo(before);
+    }
+
+    @Test
+    void releaseThatSkippedAClaimOutsideTheGroup_retriedAfterThePoolIsBack_freesNothing() {
+        groupWithAFullHome();
+        nexus.succeed("Allocate", S_IN_G);
+        nexus.succeed("UpdateGroup", "id: 'g' pools: ['a']");
+        assertThat(nexus.call("Release", S_IN_G + "request_id: 'x'").reason()).isEqualTo("NO_SUCH_ALLOCATION");
+        nexus.succeed("UpdateGroup", "id: 'g' pools: ['a', 'b']");
+
+        assertThat(nexus.call("Release", S_IN_G + "request_id: 'x'").reason()).isEqualTo("NO_SUCH_ALLOCATION");
+
+        assertThat(held("s")).hasSize(1);
     }
 
     @Test

@@ -55,6 +55,7 @@ final class RetrySimulation implements AutoCloseable {
         final String rpc;
         final Message request;
         final long sentMillis;
+        final List<String> attempts = new ArrayList<>();
         boolean isFinal;
         boolean succeeded;
 
@@ -114,19 +115,25 @@ final class RetrySimulation implements AutoCloseable {
                 rpc,
                 isAnonymous ? request : RetryFields.withRequestId(request, "r" + trace.size()),
                 cluster.clockMillis.get());
+        AtomicInteger countdown = new AtomicInteger(Integer.MAX_VALUE);
         if (!isAnonymous && !CONCURRENT_RPCS.contains(rpc) && random.nextInt(5) == 0) {
             // The call stops after one of its commands, as if the node had crashed there.
-            AtomicInteger countdown = new AtomicInteger(random.nextInt(5));
+            countdown.set(random.nextInt(5));
             cluster.router.loseAnswers(
                     command -> !(command instanceof GiveUpRemoval) && countdown.getAndDecrement() == 0);
         }
-        send(call, call.request);
+        String reason = send(call, call.request);
         cluster.router.loseAnswers(command -> false);
+        call.attempts.add(countdown.get() < 0 ? "an answer was lost" : "no answer was lost");
         if (!isAnonymous && !call.isFinal && rpc.endsWith("Pool")) {
             // Any later call may deliver a half-written pool revision to its segment, which would look like an effect.
             retryCall(call);
         }
-        if (!isAnonymous) {
+        // A renewal goes on without a pin if the group's home does not answer, and then has the guarantees of level 0.
+        boolean skippedPin = countdown.get() < 0
+                && !reason.equals("OUTCOME_UNKNOWN")
+                && (rpc.equals("Renew") || rpc.equals("Confirm"));
+        if (!isAnonymous && !skippedPin) {
             history.add(call);
         }
     }
@@ -143,7 +150,7 @@ final class RetrySimulation implements AutoCloseable {
         }
         Map<String, String> before = nexus.state();
         String reason = nexus.call(call.rpc, retry).reason();
-        trace.add("retry " + describe(call, retry, reason));
+        trace.add("retry " + describe(call, retry, reason) + " after " + call.attempts);
         assertSame(before, nexus.state());
         if (reason.equals("RETRY_EXPIRED")) {
             assertThat(ageMillis).as("age of an expired retry").isGreaterThan(WINDOW_MILLIS - 10_000);
@@ -154,14 +161,16 @@ final class RetrySimulation implements AutoCloseable {
         }
     }
 
-    private void send(Call call, Message request) {
+    private String send(Call call, Message request) {
         String reason = nexus.call(call.rpc, request).reason();
         trace.add(describe(call, request, reason));
+        call.attempts.add(describe(call, request, reason));
         call.succeeded = reason.isEmpty();
         call.isFinal = call.succeeded || FINAL_REASONS.contains(reason);
         if (call.succeeded) {
             succeededRpcs.add(call.rpc);
         }
+        return reason;
     }
 
     /** Proposes a command again under its id, as the router does after an unknown outcome. */
