@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -83,14 +84,28 @@ final class Answers {
         node.forEach(child -> mask(child, fields));
     }
 
+    private static List<JsonNode> elements(JsonNode array, boolean sortByPool) {
+        List<JsonNode> elements = new ArrayList<>();
+        array.forEach(elements::add);
+        if (sortByPool) {
+            elements.sort(
+                    Comparator.comparing(element -> element.path("pool_id").asText()));
+        }
+        return elements;
+    }
+
     private static void compare(String path, JsonNode recorded, JsonNode current, List<String> differences) {
         if (recorded.isObject() && current.isObject()) {
             for (Map.Entry<String, JsonNode> field : recorded.properties()) {
                 compare(path + "." + field.getKey(), field.getValue(), current.path(field.getKey()), differences);
             }
         } else if (recorded.isArray() && current.isArray() && recorded.size() == current.size()) {
-            for (int i = 0; i < recorded.size(); i++) {
-                compare(path + "[" + i + "]", recorded.get(i), current.get(i), differences);
+            // A lookup orders allocations by their time. Where that time varies, so does the order.
+            boolean unordered = recorded.path(0).path("allocated_at").asText().equals(ANY);
+            List<JsonNode> expected = elements(recorded, unordered);
+            List<JsonNode> actual = elements(current, unordered);
+            for (int i = 0; i < expected.size(); i++) {
+                compare(path + "[" + i + "]", expected.get(i), actual.get(i), differences);
             }
         } else if (current.isMissingNode()) {
             differences.add(path + " is missing");
