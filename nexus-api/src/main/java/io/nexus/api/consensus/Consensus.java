@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.nexus.api.cluster.Peers;
 import io.nexus.api.metrics.Meters;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.Inspection;
 import io.nexus.statemachine.ratis.StepListener;
@@ -125,7 +126,7 @@ public final class Consensus implements AutoCloseable {
         RoutingProblems problems =
                 new RoutingProblems(nodeId -> name(with.peers, nodeId), segment -> onlyNode(with.plan, segment));
         router = new RoutedCommands(routes, problems, metrics, tuning.routing(), with.random);
-        router.clusterLevel(new FeatureLevelGate(router, planned)::featureLevel);
+        router.clusterLevel(this::featureLevel);
         metrics.watchDedupWindows(groups::hosted, with.stamps);
         leadership = new LeadershipSpread(groups, with.plan, with.alive, with.mayLead, tuning.leadership(), metrics);
         housekeeping = new Housekeeping(groups, batchers, with.stamps, with.random, tuning.housekeeping(), metrics);
@@ -206,7 +207,12 @@ public final class Consensus implements AutoCloseable {
     }
 
     public CommandRouter router() {
-        return new FeatureLevelGate(router, planned);
+        return router;
+    }
+
+    private int featureLevel() {
+        ClusterPlan plan = planned.get();
+        return plan == null ? FeatureLevel.BASE : Math.max(FeatureLevel.BASE, plan.featureLevel());
     }
 
     /** To be served on the peer port. */

@@ -92,6 +92,10 @@ final class RoutedCommands implements CommandRouter, RoutedCommand.Listener {
 
     @Override
     public CompletableFuture<Decided> submit(int segment, long commandId, Command command, long deadlineNanos) {
+        // An older replica would exit on such an entry, and again on each replay.
+        if (command.requiredFeatureLevel() > featureLevel()) {
+            return refuse(Problem.upgradeRequired("This request", command.requiredFeatureLevel(), featureLevel()));
+        }
         byte[] encoded = CommandCodec.encode(command);
         if (encoded.length > limits.commandBytesMax) {
             return refuse(problems.tooLarge(encoded.length, limits.commandBytesMax));
@@ -128,7 +132,12 @@ final class RoutedCommands implements CommandRouter, RoutedCommand.Listener {
         return now + Math.min(left, FAR_NANOS);
     }
 
-    /** From feature level 1 on, a retry states the age of its first attempt. */
+    @Override
+    public int featureLevel() {
+        return clusterLevel.getAsInt();
+    }
+
+    /** Sets the source of the cluster's feature level; without one, the level is the lowest. */
     void clusterLevel(IntSupplier level) {
         clusterLevel = level;
     }
