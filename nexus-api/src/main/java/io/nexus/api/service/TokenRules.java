@@ -68,8 +68,8 @@ final class TokenRules {
     static ProblemException lost(Token token) {
         return Problem.of(
                         Reason.WRITE_LOST,
-                        "the write that the token names is not in segment %d any more: the segment was rebuilt without"
-                                + " it; ask without the token and write again",
+                        "segment %d was rebuilt and may have lost the write that the token names; read without the token,"
+                                + " and write again if the write is missing",
                         token.stream())
                 .exception();
     }

@@ -85,6 +85,7 @@ final class MinorityRestart {
      */
     void withRecovery() throws InterruptedException {
         List<Observation> alone = crashAndRestartSurvivor(others.subList(1, others.size()));
+        scene.load().recoveryBegins();
         survivor.operator()
                 .succeed("segment", "recover", "--execute", "--accept-data-loss", "-s", survivor.grpcAddress());
         scene.say("  " + survivor.name() + " has recovered the segments");

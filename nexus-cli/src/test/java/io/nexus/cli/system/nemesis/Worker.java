@@ -47,6 +47,7 @@ final class Worker {
     private final List<String> seen;
     private final Random random;
     private final Map<String, String> tokens = new HashMap<>();
+    private final Map<String, Long> recoveriesBeforeToken = new HashMap<>();
     private final int[] lives;
     private final long[] avoidUntil;
 
@@ -119,7 +120,7 @@ final class Worker {
                     .setSubscriberId(subscriber)
                     .setPoolId(pool)
                     .build()));
-            tokens.put(subscriber, answer.getToken());
+            keepToken(subscriber, answer.getToken());
             String address = Workload.address(answer.getAllocation());
             saw(answer.getAllocation().getIp());
             call.answered(address, answer.getCreated(), -1);
@@ -137,7 +138,7 @@ final class Worker {
                     .setSubscriberId(subscriber)
                     .setPoolId(pool)
                     .build()));
-            tokens.put(subscriber, answer.getToken());
+            keepToken(subscriber, answer.getToken());
             call.answered(first(answer.getReleasedList()), false, -1);
             return true;
         } catch (NexusClientException e) {
@@ -164,9 +165,19 @@ final class Worker {
             call.answered(first(answer.getAllocationsList()), false, answer.getStalenessMs());
             return true;
         } catch (NexusClientException e) {
+            boolean predatesRecovery = read == Read.TOKEN && recoveriesBeforeToken.get(subscriber) < load.recoveries();
+            if (predatesRecovery && e.reason().equals("WRITE_LOST")) {
+                // Recovery refuses the tokens of the entries that it replayed. The leader must still have the write.
+                return lookup(client, node, subscriber, Read.OWNER);
+            }
             call.failed(e);
             return false;
         }
+    }
+
+    private void keepToken(String subscriber, String token) {
+        tokens.put(subscriber, token);
+        recoveriesBeforeToken.put(subscriber, load.recoveries());
     }
 
     /** False if the node could not answer. */

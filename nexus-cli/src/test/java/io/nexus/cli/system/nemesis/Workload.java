@@ -30,6 +30,7 @@ final class Workload implements AutoCloseable {
     private final String measuredPool;
     private final long pauseNanos;
     private final AtomicLong unanswered = new AtomicLong();
+    private final AtomicLong recoveries = new AtomicLong();
     private volatile boolean stopped;
 
     /**
@@ -66,6 +67,15 @@ final class Workload implements AutoCloseable {
 
     void present(String server) {
         absent.remove(server);
+    }
+
+    /** Called before `nexus segment recover`, which may invalidate the tokens that were issued until then. */
+    void recoveryBegins() {
+        recoveries.incrementAndGet();
+    }
+
+    long recoveries() {
+        return recoveries.get();
     }
 
     boolean isPresent(String server) {
