@@ -3,6 +3,7 @@ package io.nexus.api.recovery;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.codec.IncarnationCodec;
+import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
@@ -47,6 +48,19 @@ public final class Incarnations {
     public int number(int segment) {
         Incarnation newest = of(segment);
         return newest == null ? 1 : newest.number();
+    }
+
+    /**
+     * True if the stored catalogue is of this incarnation of the meta group and assigns the node a replica in it. A node
+     * can know of an incarnation before it has its rows, and its plan then still lists the members of the replaced group.
+     * Blocks on disk.
+     */
+    boolean assignsMetaReplica(int incarnation, String nodeId) {
+        Position position = catalogue.position();
+        byte[] plan =
+                position == null || position.incarnation() != incarnation ? null : catalogue.get(CatalogueKeys.plan());
+        return plan != null
+                && PlanCodec.decode(ByteBuffer.wrap(plan)).seats().get(META).contains(nodeId);
     }
 
     /** Id of the node that makes the first group of a lone segment; null for the others. Blocks on disk. */

@@ -150,7 +150,8 @@ public final class RecoveryKeeper implements AutoCloseable {
         if (founders != null) {
             return () -> make(segment, decided, ports.control().createGroup(segment, founders));
         }
-        boolean seated = layout.current().seats().get(segment).contains(ports.selfId()) && segment != 0;
+        boolean seated = layout.current().seats().get(segment).contains(ports.selfId())
+                && (segment != 0 || ports.incarnations().assignsMetaReplica(decided, ports.selfId()));
         return seated ? () -> make(segment, decided, ports.control().createEmpty(segment)) : null;
     }
 
