@@ -13,7 +13,7 @@ class SegmentEngineProperties {
     @Test
     void engine_agreesWithTheNaiveModel() {
         Map<String, Integer> seen = new TreeMap<>();
-        Seeded.forAll(60, random -> {
+        Seeded.forAllFrom(1, 60, random -> {
             CollidingBatches run = new CollidingBatches(random, false);
             for (int i = 0; i < 120; i++) {
                 run.next().forEach(outcome -> seen.merge(name(outcome), 1, Integer::sum));

@@ -7,8 +7,13 @@ public final class Seeded {
     private Seeded() {}
 
     public static void forAll(int rounds, Property property) {
+        forAllFrom(System.nanoTime(), rounds, property);
+    }
+
+    /** Uses the same seeds in every run, for a test that also asserts which rare cases the input reaches. */
+    public static void forAllFrom(long firstSeed, int rounds, Property property) {
         Long fixed = Long.getLong("seed");
-        long first = fixed != null ? fixed : System.nanoTime();
+        long first = fixed != null ? fixed : firstSeed;
         for (long seed = first; seed < first + (fixed != null ? 1 : rounds); seed++) {
             try {
                 property.holds(new SplittableRandom(seed));
