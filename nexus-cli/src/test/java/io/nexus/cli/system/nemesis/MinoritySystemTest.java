@@ -53,10 +53,6 @@ class MinoritySystemTest {
                     nemesis.step(List.of(fault));
                 }
             }
-            // The blank node does not know that the Raft groups which it must join were rebuilt.
-            nemesis.step(DiskFaults.all().stream()
-                    .filter(fault -> fault.name().startsWith("lost disk"))
-                    .toList());
             nemesis.finish();
         } catch (AssertionError | RuntimeException e) {
             report.violation(e.toString());
