@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param origin the CIDR that the pool was created with: units are counted from it
  * @param replicas 0: as many as the cluster's segments have; 1: it lives in the segment of one node alone
  * @param extent what it had before, and whether it gives a part of its CIDR up
+ * @param options its RADIUS attribute, and whether it hands out every address
  */
 public record PoolSpec(
         String id,
@@ -35,8 +36,41 @@ public record PoolSpec(
         PoolTerms terms,
         Prefix origin,
         int replicas,
-        PoolExtent extent) {
+        PoolExtent extent,
+        PoolOptions options) {
     public static final String DEFAULT_SPACE = "default";
+
+    /** With the default options. */
+    public PoolSpec(
+            String id,
+            String space,
+            Prefix cidr,
+            int unitLength,
+            @Nullable Prefix gateway,
+            List<AddressRange> exclusions,
+            List<Prefix> dns,
+            long defaultTtlSeconds,
+            Map<String, String> metadata,
+            PoolTerms terms,
+            Prefix origin,
+            int replicas,
+            PoolExtent extent) {
+        this(
+                id,
+                space,
+                cidr,
+                unitLength,
+                gateway,
+                exclusions,
+                dns,
+                defaultTtlSeconds,
+                metadata,
+                terms,
+                origin,
+                replicas,
+                extent,
+                PoolOptions.DEFAULT);
+    }
 
     /** That never had another CIDR than one inside of this. */
     public PoolSpec(
@@ -184,7 +218,31 @@ public record PoolSpec(
                 terms,
                 newOrigin,
                 newReplicas,
-                newExtent);
+                newExtent,
+                options);
+    }
+
+    public PoolSpec withOptions(PoolOptions newOptions) {
+        return new PoolSpec(
+                id,
+                space,
+                cidr,
+                unitLength,
+                gateway,
+                exclusions,
+                dns,
+                defaultTtlSeconds,
+                metadata,
+                terms,
+                origin,
+                replicas,
+                extent,
+                newOptions);
+    }
+
+    /** The attribute that the operator named; null if none. {@link RadiusAttribute#of} applies the default. */
+    public @Nullable RadiusAttribute radiusAttribute() {
+        return options.radiusAttribute();
     }
 
     /** True if one node alone decides and keeps it: it goes on in any partition, and what it answered is on one disk. */
