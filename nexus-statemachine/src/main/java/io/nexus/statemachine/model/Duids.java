@@ -1,29 +1,36 @@
 package io.nexus.statemachine.model;
 
 import java.util.HexFormat;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** DHCPv6 client identifiers (RFC 8415): 1 to 128 octets in hex. */
 public final class Duids {
     public static final int OCTETS_MAX = 128;
 
-    private static final Pattern PLAIN = Pattern.compile("(?:\\p{XDigit}{2})+");
-    private static final Pattern COLONS = Pattern.compile("\\p{XDigit}{2}(?::\\p{XDigit}{2})*");
+    private static final Pattern BARE = Pattern.compile("(?:0[xX])?((?:\\p{XDigit}{2})+)");
+    private static final Pattern SEPARATED = Pattern.compile(
+            "\\p{XDigit}{2}([: -])\\p{XDigit}{2}(?:\\1\\p{XDigit}{2})*|\\p{XDigit}{1,2}(?::\\p{XDigit}{1,2}){2,}");
     private static final HexFormat CANONICAL = HexFormat.ofDelimiter(":");
 
     private Duids() {}
 
-    /** Two hex digits an octet in either case, all or none of them set apart by colons. */
+    /**
+     * Reads hex digits in either case: bare, after {@code 0x}, or with colons, dashes or spaces between the octets. With
+     * colons, leading zeros are optional.
+     */
     public static Parsed<byte[]> parse(String text) {
         if (text.length() > 3 * OCTETS_MAX) {
             return Parsed.bad("%s has more than %d octets", Quoted.of(text), OCTETS_MAX);
         }
-        if (!PLAIN.matcher(text).matches() && !COLONS.matcher(text).matches()) {
+        Matcher bare = BARE.matcher(text);
+        boolean isBare = bare.matches();
+        if (!isBare && !SEPARATED.matcher(text).matches()) {
             return Parsed.bad(
                     "%s is not a DUID: write two hexadecimal digits an octet, such as 00:03:00:01:aa:bb:cc:dd:ee:ff",
                     Quoted.of(text));
         }
-        byte[] octets = HexFormat.of().parseHex(text.replace(":", ""));
+        byte[] octets = isBare ? HexFormat.of().parseHex(bare.group(1)) : HexOctets.parseSeparated(text);
         return octets.length <= OCTETS_MAX
                 ? Parsed.ok(octets)
                 : Parsed.bad("%s has %d octets, at most %d are possible", Quoted.of(text), octets.length, OCTETS_MAX);

@@ -1,14 +1,16 @@
 package io.nexus.statemachine.model;
 
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What names may look like: ASCII letters and digits and {@code - _ . : @ /}, with no keywords and no meaning in case or
- * punctuation, but for subscriber ids that are MAC addresses: see {@link #subscriber}. Subscribers and pools have 1 to 256
- * characters, spaces and requests 1 to 64; each is one byte of UTF-8. The checks answer what is wrong, or null.
+ * The rules for identifiers. Subscriber, BNG and circuit ids are any Unicode text without control characters, limited in
+ * bytes of UTF-8 and never normalised. Pool, space and request ids consist of ASCII letters, digits and
+ * {@code - _ . : @ /}. Each check returns a description of the problem, or null.
  */
 public final class Ids {
     public static final int SUBSCRIBER_MAX = 256;
@@ -22,7 +24,7 @@ public final class Ids {
     private Ids() {}
 
     public static @Nullable String subscriberProblem(String id) {
-        return problem(id, SUBSCRIBER_MAX);
+        return id.isEmpty() ? "must not be empty" : attachmentProblem(id, SUBSCRIBER_MAX);
     }
 
     /** A subscriber's id as it is kept: six pairs of hex digits with colons mean the same in either case, and are lower case. */
@@ -36,6 +38,57 @@ public final class Ids {
             }
         }
         return id.toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * The stored subscriber ids that an id may refer to, most exact first and without duplicates. The first is
+     * {@link #subscriber}. A MAC address is followed by its other notations, and a name with a realm by
+     * {@link #withLowerCaseRealm}. Twelve decimal digits without separators are an account number, not a MAC address.
+     */
+    public static List<String> spellings(String id) {
+        String exact = subscriber(id);
+        byte[] mac = macOctets(id);
+        if (mac == null) {
+            String folded = withLowerCaseRealm(exact);
+            return folded.equals(exact) ? List.of(exact) : List.of(exact, folded);
+        }
+        Set<String> spellings = new LinkedHashSet<>();
+        spellings.add(exact);
+        for (String notation : Macs.notations(mac)) {
+            if (!isDecimal(notation)) {
+                spellings.add(subscriber(notation));
+            }
+        }
+        return List.copyOf(spellings);
+    }
+
+    /** Whether a subscriber id is a MAC address in the sense of {@link #spellings}. */
+    public static boolean isMac(String id) {
+        return macOctets(id) != null;
+    }
+
+    /** The id with its realm, the part after the last {@code @}, in lower case. RADIUS user names are stored this way. */
+    public static String withLowerCaseRealm(String id) {
+        int realmStart = id.lastIndexOf('@') + 1;
+        if (realmStart == 0) {
+            return id;
+        }
+        String realm = id.substring(realmStart);
+        String lower = realm.toLowerCase(Locale.ROOT);
+        return lower.equals(realm) ? id : id.substring(0, realmStart) + lower;
+    }
+
+    private static byte @Nullable [] macOctets(String id) {
+        return isDecimal(id) ? null : Macs.octets(id);
+    }
+
+    private static boolean isDecimal(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return true;
     }
 
     public static @Nullable String poolProblem(String id) {
@@ -53,10 +106,16 @@ public final class Ids {
 
     /** Of a text of another system that is kept as it is: printable, with spaces; may be empty. */
     public static @Nullable String attachmentProblem(String text, int bytesMax) {
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text) || text.chars().anyMatch(Character::isISOControl)) {
-            return "has control characters, or is not Unicode";
+        int bytes = 0;
+        int position = 1;
+        for (int i = 0; i < text.length(); position++) {
+            int c = text.codePointAt(i);
+            if (Character.isISOControl(c) || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+                return "has control characters, or is not Unicode: " + name(c) + " at position " + position;
+            }
+            bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
+            i += Character.charCount(c);
         }
-        int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         return bytes <= bytesMax ? null : "has " + bytes + " bytes, at most " + bytesMax + " are possible";
     }
 

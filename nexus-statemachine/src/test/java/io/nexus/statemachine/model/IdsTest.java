@@ -31,7 +31,7 @@ class IdsTest {
     @Test
     void id_atItsBound_isFineAndBeyondIsNot() {
         assertThat(Ids.subscriberProblem("s".repeat(256))).isNull();
-        assertThat(Ids.subscriberProblem("s".repeat(257))).isEqualTo("has 257 characters, at most 256 are possible");
+        assertThat(Ids.subscriberProblem("s".repeat(257))).isEqualTo("has 257 bytes, at most 256 are possible");
         assertThat(Ids.poolProblem("p".repeat(256))).isNull();
         assertThat(Ids.poolProblem("p".repeat(257))).isNotNull();
         assertThat(Ids.spaceProblem("p".repeat(65))).isNotNull();
@@ -42,7 +42,7 @@ class IdsTest {
     @ParameterizedTest
     @CsvSource({"eth 1/1, 4, U+0020", "müller, 2, U+00FC", "a|b, 2, '''|'''", "a\u0000b, 2, U+0000", "x😀, 2, U+1F600"})
     void id_withAnotherCharacter_isRefusedNamingIt(String id, int position, String name) {
-        assertThat(Ids.subscriberProblem(id)).startsWith("character " + name + " at position " + position + " of ");
+        assertThat(Ids.poolProblem(id)).startsWith("character " + name + " at position " + position + " of ");
     }
 
     @ParameterizedTest
@@ -69,11 +69,11 @@ class IdsTest {
     @ValueSource(
             strings = {
                 "",
-                "aabbccddeeff",
+                "aabbccddeef",
                 "aa:bb:cc:dd:ee",
                 "aa:bb:cc:dd:ee:ff:00",
                 "aa:bb-cc:dd:ee:ff",
-                "a:bb:cc:dd:ee:ff",
+                "a-bb-cc-dd-ee-ff",
                 "aa:bb:cc:dd:ee:fg",
                 "aabb.ccdd.eeff.",
                 " aa:bb:cc:dd:ee:ff",
@@ -91,7 +91,7 @@ class IdsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "0", "000", "00:0", "00:01:", ":00", "0001:02", "zz", "00-01"})
+    @ValueSource(strings = {"", "0", "000", "00:0", "00:01:", ":00", "0001:02", "zz", "00-01:02"})
     void duid_malformed_isRefused(String text) {
         assertThat(Duids.parse(text).problem()).contains("is not a DUID");
     }
