@@ -10,7 +10,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nexus.api.error.Problem;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,10 +70,11 @@ final class JsonFields {
 
     /**
      * A packet as RADIUS servers write it: an attribute that is not in their dictionary stands there as often as the
-     * gateway sent it.
+     * gateway sent it. Each octet becomes one character, whether it was escaped or not: FreeRADIUS leaves octets above 127
+     * unescaped where C's char is unsigned, as on ARM, even if they are not UTF-8.
      */
     static JsonFields parsePacket(byte[] body) {
-        return parse(body, REPEATING);
+        return parse(new String(body, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.UTF_8), REPEATING);
     }
 
     private static JsonFields parse(byte[] body, JsonMapper mapper) {
@@ -191,20 +194,28 @@ final class JsonFields {
 
     /**
      * Every field as texts, whatever it is: {@code "a": 1}, {@code "a": [1, 2]} and {@code "a": {"value": [1, 2]}} alike,
-     * as RADIUS servers write attributes.
+     * as RADIUS servers write attributes. Values of the type {@code octets} are returned in {@code 0x} hex, although
+     * FreeRADIUS 3.2.5 and later write them like strings.
      */
     Map<String, List<String>> attributes() {
         Map<String, List<String>> attributes = new TreeMap<>();
         object.properties().forEach(field -> {
             JsonNode node = field.getValue().isObject() ? field.getValue().path("value") : field.getValue();
+            boolean isOctets = field.getValue().path("type").asText().equals("octets");
             List<String> values = new ArrayList<>();
             (node.isArray() ? node : MAPPER.createArrayNode().add(node)).forEach(value -> {
                 require(value.isValueNode(), field.getKey(), "a value or an array of values", value);
-                values.add(value.asText(""));
+                values.add(isOctets ? inHex(value.asText("")) : value.asText(""));
             });
             attributes.put(field.getKey(), values);
         });
         return attributes;
+    }
+
+    private static String inHex(String octets) {
+        return octets.isEmpty() || octets.matches("0x(?:\\p{XDigit}{2})*+")
+                ? octets
+                : "0x" + HexFormat.of().formatHex(octets.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** 0 if it is missing, under its other names too. */

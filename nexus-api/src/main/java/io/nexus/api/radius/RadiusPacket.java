@@ -4,21 +4,17 @@ import io.nexus.api.error.Problem;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Ids;
-import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * A request that a gateway sent to its RADIUS server, as that server tells it.
  *
- * @param attributes values by the names of FreeRADIUS' dictionaries
+ * @param attributes values by the names of FreeRADIUS' dictionaries, not yet decoded: see {@link #values}
  * @param subscriber whom it is about; empty: as User-Name says
  * @param gateway from which it came; empty: as NAS-Identifier says, or the NAS' address
  * @param receivedSeconds when that server got it, in Unix seconds by its clock; 0: it does not say
@@ -26,8 +22,6 @@ import java.util.regex.Pattern;
 public record RadiusPacket(
         Map<String, List<String>> attributes, String subscriber, String gateway, long receivedSeconds) {
     private static final List<String> GATEWAYS = List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
-    private static final List<String> CIRCUITS = List.of("ADSL-Agent-Circuit-Id", "Agent-Circuit-Id", "NAS-Port-Id");
-    private static final Pattern OCTETS = Pattern.compile("0x(?:[0-9a-fA-F]{2})+");
     private static final long GIGAWORD = 1L << 32;
     /** RADIUS servers give a request up before: what seems to be older comes from one whose clock is wrong. */
     private static final long UNDER_WAY_SECONDS_MAX = 120;
@@ -36,8 +30,8 @@ public record RadiusPacket(
 
     public RadiusPacket {
         attributes = Map.copyOf(attributes);
-        subscriber = subscriber.isEmpty() ? first(attributes, "User-Name") : subscriber;
-        gateway = gateway.isEmpty() ? attached(attributes, GATEWAYS, Attachment.GATEWAY_BYTES_MAX) : gateway;
+        subscriber = subscriber.isEmpty() ? AttributeText.decode(first(attributes, "User-Name")) : subscriber;
+        gateway = gateway.isEmpty() ? gatewayLabel(attributes) : gateway;
     }
 
     /** What the packet is about must be said. */
@@ -57,7 +51,30 @@ public record RadiusPacket(
 
     /** Empty if it is not there. */
     String text(String name) {
-        return first(attributes, name);
+        return AttributeText.decode(first(attributes, name));
+    }
+
+    /** The non-empty values of an attribute. Text is decoded; octet attributes stay in {@code 0x} hex. */
+    List<String> values(String name) {
+        return attributes.getOrDefault(name, List.of()).stream()
+                .map(AttributeText::decode)
+                .filter(value -> !value.isEmpty())
+                .toList();
+    }
+
+    /** An opaque identifier: text if it is printable, otherwise {@code 0x} hex; empty if it is absent. */
+    String identifier(String name) {
+        return AttributeText.identifier(first(attributes, name));
+    }
+
+    /** The value of the Cisco-AVPair {@code key=value}, read like an {@link #identifier}. */
+    String ciscoPair(String key) {
+        String prefix = key + "=";
+        return attributes.getOrDefault("Cisco-AVPair", List.of()).stream()
+                .filter(pair -> pair.startsWith(prefix))
+                .map(pair -> AttributeText.identifier(pair.substring(prefix.length())))
+                .findFirst()
+                .orElse("");
     }
 
     /** 0 if it is not there, or no number. */
@@ -80,22 +97,90 @@ public record RadiusPacket(
         return whole("Acct-" + direction + "-Gigawords") * GIGAWORD + whole("Acct-" + direction + "-Octets");
     }
 
-    /** The line, as the access node or the gateway names it; empty if neither does so legibly. */
+    /** The line for display, as the access node or else the BNG names it. It fits an {@link Attachment}. */
     String circuit() {
-        return attached(attributes, CIRCUITS, Attachment.CIRCUIT_BYTES_MAX);
+        return LineAttributes.circuit(this);
     }
 
-    /** With colons; empty if Calling-Station-Id is none. */
+    /** The device's MAC in lower case with colons; empty if unknown. */
     String mac() {
-        Parsed<byte[]> parsed = Macs.parse(text("Calling-Station-Id"));
-        return parsed.isOk() ? Macs.format(parsed.get()) : "";
+        return LineAttributes.mac(this);
+    }
+
+    /** Calling-Station-Id where it labels a line; empty where it is only a MAC, an IP address or a placeholder. */
+    String callerId() {
+        return LineAttributes.callerId(this);
+    }
+
+    /**
+     * The access node's circuit id and remote id together, for comparison; empty if both are unknown. A packet may lack one
+     * of the two although another packet of the same line has both.
+     */
+    String agentCircuit() {
+        String remoteId = agentRemoteId();
+        return remoteId.isEmpty() ? agentCircuitId() : agentCircuitId() + "\n" + remoteId;
+    }
+
+    /** The access node's circuit id, of any length; empty if unknown. */
+    String agentCircuitId() {
+        return LineAttributes.agentCircuitId(this);
+    }
+
+    /** The access node's remote id, of any length; empty if unknown. */
+    String agentRemoteId() {
+        return LineAttributes.agentRemoteId(this);
+    }
+
+    /** NAS-Port-Id without the parts that change when a device redials; empty if unknown. Many lines may share one port. */
+    String portId() {
+        return LineAttributes.portId(this);
+    }
+
+    /** NAS-Identifier, of any length; empty if unknown. */
+    String nasName() {
+        return identifier("NAS-Identifier");
+    }
+
+    /** NAS-IP-Address in canonical text; empty if unknown. */
+    String nasIpv4() {
+        return address("NAS-IP-Address");
+    }
+
+    /** NAS-IPv6-Address in canonical text; empty if unknown. */
+    String nasIpv6() {
+        return address("NAS-IPv6-Address");
+    }
+
+    /** The IPv4 or IPv6 address from which the RADIUS server received the packet, in canonical text; empty if unknown. */
+    String source() {
+        return address("Packet-Src-IP-Address");
+    }
+
+    /** The id of the session or bundle that this session belongs to; empty if there is none, or if it is the session's own. */
+    String parentSessionId() {
+        return AccountingAttributes.parentSessionId(this);
+    }
+
+    /** Whether the packet itself proves that it reports a service under a parent session. */
+    boolean isServiceSession() {
+        return AccountingAttributes.isServiceSession(this);
+    }
+
+    /** Event-Timestamp in Unix seconds; 0 if it is absent or unreadable. */
+    long eventSeconds() {
+        return AccountingAttributes.eventSeconds(this);
+    }
+
+    /** False if this Accounting-On or Accounting-Off shows that it concerns only a part of the BNG. */
+    boolean isWholeBngRestart() {
+        return AccountingAttributes.isWholeBngRestart(this);
     }
 
     /** What the gateway says that the subscriber uses. */
     List<Prefix> addresses() {
         List<Prefix> all = new ArrayList<>();
         for (AddressAttribute attribute : AddressAttribute.values()) {
-            for (String text : attributes.getOrDefault(attribute.text(), List.of())) {
+            for (String text : values(attribute.text())) {
                 Parsed<Prefix> parsed = AddressText.parseAddressOrPrefix(text);
                 if (parsed.isOk()) {
                     all.add(parsed.get());
@@ -110,21 +195,23 @@ public record RadiusPacket(
         return values.isEmpty() ? "" : values.get(0);
     }
 
-    /** The first of the attributes that can be kept with an allocation. */
-    private static String attached(Map<String, List<String>> attributes, List<String> names, int bytesMax) {
-        for (String name : names) {
-            String text = legible(first(attributes, name));
-            if (!text.isEmpty() && Ids.attachmentProblem(text, bytesMax) == null) {
+    private String address(String name) {
+        Parsed<Prefix> parsed = AddressText.parseAddress(text(name));
+        boolean isKnown =
+                parsed.isOk() && (parsed.get().hi() != 0 || parsed.get().lo() != 0);
+        return isKnown ? parsed.get().address() : "";
+    }
+
+    /** The first name or address of the BNG that is printable and fits an {@link Attachment}. */
+    private static String gatewayLabel(Map<String, List<String>> attributes) {
+        for (String name : GATEWAYS) {
+            String text = AttributeText.identifier(first(attributes, name));
+            if (!text.isEmpty()
+                    && !AttributeText.isHex(text)
+                    && Ids.attachmentProblem(text, Attachment.GATEWAY_BYTES_MAX) == null) {
                 return text;
             }
         }
         return "";
-    }
-
-    /** Octets come in hex though they mostly are text. */
-    private static String legible(String value) {
-        return OCTETS.matcher(value).matches()
-                ? new String(HexFormat.of().parseHex(value.substring(2)), StandardCharsets.UTF_8)
-                : value;
     }
 }
