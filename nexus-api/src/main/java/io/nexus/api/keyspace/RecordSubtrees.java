@@ -6,6 +6,7 @@ import io.nexus.api.records.Records;
 import io.nexus.api.service.Lookups.AsOf;
 import io.nexus.api.service.RecordKind;
 import io.nexus.api.service.RecordService;
+import io.nexus.crdt.records.RecordStore;
 import io.nexus.crdt.records.Revision;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,7 @@ public final class RecordSubtrees {
         }
 
         private Page ids(String after, int max) {
-            SortedSet<String> ids = new TreeSet<>();
+            SortedSet<String> ids = new TreeSet<>(RecordStore.KEY_ORDER);
             for (RecordKind kind : List.of(RecordKind.SUBSCRIBER, RecordKind.SESSION)) {
                 page(records, kind, after, max + 1).forEach(revision -> ids.add(id(kind, revision)));
             }

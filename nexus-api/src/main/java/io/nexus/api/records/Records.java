@@ -8,6 +8,7 @@ import io.nexus.crdt.records.RecordBatch;
 import io.nexus.crdt.records.RecordReplica;
 import io.nexus.crdt.records.RecordSnapshot;
 import io.nexus.crdt.records.RecordState;
+import io.nexus.crdt.records.RecordStore;
 import io.nexus.crdt.records.Revision;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.RecordDisk;
@@ -112,10 +113,9 @@ public final class Records implements AutoCloseable {
      * @param after only keys greater than this one; empty: from the first
      */
     public List<Revision> list(String prefix, String after, int max) {
-        String end = prefix + Character.MAX_VALUE;
         List<Revision> found = new ArrayList<>();
         String from = after;
-        if (after.compareTo(prefix) < 0) {
+        if (RecordStore.KEY_ORDER.compare(after, prefix) < 0) {
             Revision exact = get(prefix);
             if (exact != null) {
                 found.add(exact);
@@ -124,9 +124,12 @@ public final class Records implements AutoCloseable {
         }
         List<Revision> page;
         do {
-            page = store.range(from, end, Math.max(max, 64));
+            page = store.range(from, null, Math.max(max, 64));
             for (Revision revision : page) {
                 from = revision.key();
+                if (!from.startsWith(prefix)) {
+                    return found;
+                }
                 if (revision.live() && found.size() < max) {
                     found.add(revision);
                 }

@@ -1,5 +1,8 @@
 package io.nexus.crdt.records;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * failures are unchecked exceptions, after which the replica must not go on.
  */
 public interface RecordStore {
+    /** The order of keys: by their UTF-8 bytes. {@link String#compareTo} differs for supplementary characters. */
+    Comparator<String> KEY_ORDER =
+            Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
     /** As of the last commit. */
     RecordState state();
 

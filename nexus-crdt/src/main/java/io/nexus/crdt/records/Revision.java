@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one write made of a record.
  *
- * @param key of the record; letters, digits and punctuation of ASCII
+ * @param key of the record; any Unicode text
  * @param length causal length: odd while the record exists, even for a tombstone. It tells generations apart for
  *     readers and decides nothing.
  * @param hlc stamp of the write, see {@link Hlc}

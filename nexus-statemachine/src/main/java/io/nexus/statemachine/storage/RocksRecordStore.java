@@ -131,7 +131,7 @@ public final class RocksRecordStore implements RecordDisk {
         List<Revision> found = new ArrayList<>();
         byte[] start = RecordKeys.text(RecordKeys.RECORD, after);
         database.scan(start, (key, value) -> {
-            boolean inside = before == null || RecordKeys.text(key).compareTo(before) < 0;
+            boolean inside = before == null || KEY_ORDER.compare(RecordKeys.text(key), before) < 0;
             if (inside && !Arrays.equals(key, start)) {
                 found.add(RevisionCodec.decode(value));
             }
