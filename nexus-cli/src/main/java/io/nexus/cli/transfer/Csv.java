@@ -3,6 +3,7 @@ package io.nexus.cli.transfer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ public final class Csv {
     private static final char QUOTE = '"';
 
     private final BufferedReader in;
+    private final BitSet quotedColumns = new BitSet();
     private long line;
 
     public Csv(BufferedReader in) {
@@ -37,6 +39,11 @@ public final class Csv {
         return record(text);
     }
 
+    /** Whether this value of the record that was read last stood in quotes. */
+    boolean wasQuoted(int column) {
+        return quotedColumns.get(column);
+    }
+
     private @Nullable String nextLine() throws IOException {
         line++;
         return in.readLine();
@@ -46,6 +53,7 @@ public final class Csv {
         List<String> values = new ArrayList<>();
         StringBuilder value = new StringBuilder();
         boolean quoted = false;
+        quotedColumns.clear();
         String text = first;
         int at = 0;
         while (true) {
@@ -66,6 +74,7 @@ public final class Csv {
                 at++;
             } else if (c == QUOTE && (quoted || value.isEmpty())) {
                 quoted = !quoted;
+                quotedColumns.set(values.size());
             } else if (c == ',' && !quoted) {
                 values.add(value.toString());
                 value.setLength(0);

@@ -3,6 +3,7 @@ package io.nexus.cli.transfer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nexus.api.table.CsvLine;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.Export.Kind;
 import java.io.BufferedReader;
@@ -154,10 +155,21 @@ public final class ImportFile {
             }
             Map<String, String> cells = new LinkedHashMap<>();
             for (int i = 0; i < names.size(); i++) {
-                cells.put(names.get(i), record.get(i).strip());
+                cells.put(names.get(i), text(names.get(i), record.get(i), csv.wasQuoted(i)));
             }
             take(csv.line(), kind, cells);
         }
+    }
+
+    /**
+     * Undoes the escaping of {@link CsvLine}. An unquoted apostrophe is data, because unescaped exports can have one in a
+     * gateway or circuit id. They cannot have one in a subscriber id, so that column survives a spreadsheet, which drops
+     * the quotes.
+     */
+    private static String text(String column, String cell, boolean wasQuoted) {
+        String candidate = wasQuoted ? cell : cell.strip();
+        boolean mayBeEscaped = wasQuoted || column.equals("subscriber_id");
+        return mayBeEscaped && CsvLine.isEscaped(candidate) ? candidate.substring(1) : cell.strip();
     }
 
     private String name(String theirs) {

@@ -11,21 +11,22 @@ import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Duids;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** From the cells of a line to a pool or an allocation, with everything checked that can be without the cluster. */
@@ -35,8 +36,6 @@ final class RowRules {
     /** How PostgreSQL writes the end of what does not end. */
     private static final String NEVER = "infinity";
 
-    private static final Pattern MAC = Pattern.compile("[0-9a-f]{2}(([:-])[0-9a-f]{2})(\\2[0-9a-f]{2}){4}");
-    private static final Pattern DUID = Pattern.compile("([0-9a-f]{2}){1,128}");
     /** Told by an export, but not for an import to say. */
     private static final Set<String> IGNORED = Set.of("generation", "allocated_at", "last_renewed", "state", "dns");
 
@@ -90,8 +89,8 @@ final class RowRules {
         }
         fill(row, cells);
         row.setSubscriberId(Ids.subscriber(row.getSubscriberId()))
-                .setMac(row.getMac().toLowerCase(Locale.ROOT))
-                .setDuid(row.getDuid().toLowerCase(Locale.ROOT));
+                .setMac(mac(row.getMac()))
+                .setDuid(duid(row.getDuid()));
         check(row);
         Prefix prefix = prefix(row);
         row.clearIp().clearPrefixLength();
@@ -144,12 +143,15 @@ final class RowRules {
         reject("subscriber_id", Ids.subscriberProblem(row.getSubscriberId()));
         reject("gateway_id", Ids.attachmentProblem(row.getGatewayId(), Attachment.GATEWAY_BYTES_MAX));
         reject("circuit_id", Ids.attachmentProblem(row.getCircuitId(), Attachment.CIRCUIT_BYTES_MAX));
-        if (!row.getMac().isEmpty() && !MAC.matcher(row.getMac()).matches()) {
-            throw new Wrong("mac", "'" + row.getMac() + "' is not six octets like aa:bb:cc:dd:ee:ff");
-        }
-        if (!row.getDuid().isEmpty() && !DUID.matcher(row.getDuid()).matches()) {
-            throw new Wrong("duid", "'" + row.getDuid() + "' is not 1 to 128 octets in hex");
-        }
+    }
+
+    private static String mac(String text) {
+        return text.isEmpty() ? "" : Macs.format(value("mac", Macs.parse(text)));
+    }
+
+    /** In the notation that the cluster returns, so that rows can be compared with its allocations. */
+    private static String duid(String text) {
+        return text.isEmpty() ? "" : HexFormat.of().formatHex(value("duid", Duids.parse(text)));
     }
 
     private static long ttl(Allocation.Builder row, String text) {

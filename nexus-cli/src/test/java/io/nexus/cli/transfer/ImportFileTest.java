@@ -229,7 +229,7 @@ class ImportFileTest {
         String head = "subscriber_id,ip,pool_id,mac,alloc_type,expires_at,duid\n";
         String text = head
                 + "a,10.0.0.2,v4,02:00,,,\n"
-                + "b c,10.0.0.3,v4,,,,\n"
+                + "b\tc,10.0.0.3,v4,,,,\n"
                 + "d,10.0.0.4,none,,,,\n"
                 + "e,10.0.1.4,v4,,,,\n"
                 + "f,10.0.0.300,v4,,,,\n"

@@ -101,7 +101,7 @@ class ReservationPlanTest {
                 + "10.0.1.6,p,a,\n"
                 + "10.0.0.7,p,,02:00\n"
                 + "2001:db8:0:100::/56,six,a,\n"
-                + "10.0.0.8,p,two words,\n");
+                + "10.0.0.8,p,two\twords,\n");
         assertThat(file.problems())
                 .extracting(problem -> problem.line() + " " + problem.column())
                 .containsExactly("2 subscriber_id", "3 subscriber_id", "4 ip", "5 mac", "7 subscriber_id");
