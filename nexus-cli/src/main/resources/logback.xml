@@ -5,6 +5,7 @@
   <appender name="console" class="ConsoleAppender">
     <target>System.err</target>
     <encoder class="PatternLayoutEncoder">
+      <charset>UTF-8</charset>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %-28logger{0} %msg %kvp%n%ex{12}</pattern>
     </encoder>
   </appender>

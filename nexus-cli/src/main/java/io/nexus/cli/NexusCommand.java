@@ -4,7 +4,11 @@ import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.call.Failure;
 import io.nexus.cli.command.Subcommands;
 import io.nexus.cli.output.Colors;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -16,9 +20,16 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class NexusCommand {
+    private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     public static void main(String[] args) {
-        System.exit(commandLine().execute(args));
+        CommandLine commandLine = commandLine().setOut(utf8(FileDescriptor.out)).setErr(utf8(FileDescriptor.err));
+        System.exit(commandLine.execute(args));
+    }
+
+    /** Identifiers, JSON and CSV are UTF-8. The charset of the locale could turn different names into the same text. */
+    private static PrintWriter utf8(FileDescriptor stream) {
+        return new PrintWriter(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
     }
 
     /** The whole command, for tests too: give it writers with setOut and setErr. */
@@ -35,7 +46,23 @@ public final class NexusCommand {
             return ExitCode.USAGE.code();
         });
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.setExecutionStrategy(parsed -> {
+            requireDecoded(commandLine, parsed.originalArgs());
+            return new CommandLine.RunLast().execute(parsed);
+        });
         return commandLine;
+    }
+
+    /** The JVM replaces bytes that it cannot decode, which would make different names equal. */
+    private static void requireDecoded(CommandLine commandLine, List<String> arguments) {
+        for (String argument : arguments) {
+            if (argument.indexOf(REPLACEMENT_CHARACTER) >= 0) {
+                throw new CommandLine.ParameterException(
+                        commandLine,
+                        "The argument '" + argument
+                                + "' cannot be decoded. Pass UTF-8 and use a UTF-8 locale, such as LC_ALL=C.UTF-8.");
+            }
+        }
     }
 
     private static int report(Exception failure, PrintWriter err) {

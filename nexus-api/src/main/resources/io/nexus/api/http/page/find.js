@@ -16,8 +16,7 @@ export function finder(form, place, model, filter) {
   const input = form.querySelector("input");
   let latest = 0;
 
-  async function find(text, focus = true) {
-    const wanted = text.trim();
+  async function find(wanted, focus = true) {
     input.value = wanted;
     history.replaceState(null, "", wanted === "" ? location.pathname : `?find=${encodeURIComponent(wanted)}`);
     const mine = ++latest;
@@ -47,11 +46,13 @@ export function finder(form, place, model, filter) {
 
   async function subscriber(id) {
     const name = encodeURIComponent(id);
+    // A browser resolves "." and ".." in a path even when they are escaped, so these ids are read from the key space.
+    const isDots = id === "." || id === "..";
     const [held, explained, record, session] = await Promise.all([
-      ask(`api/v1/allocations/${name}?all=true`),
+      isDots ? key(`allocations/by-subscriber/${id}`, (allocations) => ({ allocations })) : ask(`api/v1/allocations/${name}?all=true`),
       ask(`api/v1/explain?subscriber_id=${name}`),
-      ask(`api/v1/subscribers/${name}`),
-      ask(`api/v1/subscribers/${name}/session`),
+      isDots ? key(`subscribers/${id}/config`) : ask(`api/v1/subscribers/${name}`),
+      isDots ? key(`subscribers/${id}/session`) : ask(`api/v1/subscribers/${name}/session`),
     ]);
     const about = facts({ ...session.answer, ...record.answer }, ["name", "service_plan", "isp_id", "status", "bng_id", "circuit_id", "mac"]);
     const allocations = held.answer?.allocations ?? [];
@@ -146,7 +147,7 @@ export function finder(form, place, model, filter) {
 
   form.addEventListener("submit", (event) => {
     event.preventDefault();
-    find(input.value);
+    find(input.value.trim());
   });
   return find;
 }
@@ -158,6 +159,12 @@ async function ask(path) {
   } catch (failure) {
     return failure instanceof Refused && failure.status === 404 ? {} : { problem: failure };
   }
+}
+
+/** Like ask, for the value of a key below /nexus. */
+async function key(path, wrap = (value) => value) {
+  const result = await ask(`api/v1/keys?key=/nexus/${path}`);
+  return result.answer ? { answer: wrap(result.answer.value) } : result;
 }
 
 function failed(problem) {
