@@ -128,7 +128,8 @@ public final class NexusSession {
     }
 
     private synchronized void keep(String subscriber, String pool, String token, List<Allocation> touched) {
-        Map<String, String> tokens = bySubscriber.computeIfAbsent(SubscriberIds.kept(subscriber), s -> new HashMap<>());
+        Map<String, String> tokens =
+                bySubscriber.computeIfAbsent(SubscriberIds.canonical(subscriber), s -> new HashMap<>());
         if (touched.isEmpty()) {
             tokens.put(pool, token);
         }
@@ -154,7 +155,7 @@ public final class NexusSession {
     }
 
     private Map<String, String> tokens(String subscriber) {
-        return bySubscriber.getOrDefault(SubscriberIds.kept(subscriber), Map.of());
+        return bySubscriber.getOrDefault(SubscriberIds.canonical(subscriber), Map.of());
     }
 
     private synchronized ReadAt atAddress(String ip) {

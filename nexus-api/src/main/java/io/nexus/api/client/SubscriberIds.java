@@ -2,12 +2,50 @@ package io.nexus.api.client;
 
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** What the cluster makes of a subscriber's id, so that what it answers is recognised. */
 public final class SubscriberIds {
     private static final int MAC_LENGTH = 17;
+    private static final String SEPARATORS = ":-. ";
+
+    /** The client cannot depend on the server's parser. A test keeps the two equal. */
+    private static final Pattern MAC = Pattern.compile("\\p{XDigit}{1,2}(?::\\p{XDigit}{1,2}){5}"
+            + "|\\p{XDigit}{2}(?:-\\p{XDigit}{2}){5}"
+            + "|\\p{XDigit}{4}([.-])\\p{XDigit}{4}\\1\\p{XDigit}{4}"
+            + "|(?!\\d{12})\\p{XDigit}{6}-?\\p{XDigit}{6}");
 
     private SubscriberIds() {}
+
+    /**
+     * One spelling for all ids that the cluster treats as the same MAC address: lower case with colons. Any other id is
+     * returned as it is. That includes twelve decimal digits, which are an account number.
+     */
+    public static String canonical(String id) {
+        if (id.length() > MAC_LENGTH || !MAC.matcher(id).matches()) {
+            return id;
+        }
+        HexFormat colons = HexFormat.ofDelimiter(":");
+        return colons.formatHex(HexFormat.of().parseHex(bareHex(id)));
+    }
+
+    /** A DUID or MAC address in any notation as lower-case hex digits, the form in which the cluster returns a DUID. */
+    public static String bareHex(String octets) {
+        String lower = octets.toLowerCase(Locale.ROOT);
+        StringBuilder digits = new StringBuilder(lower.length());
+        int groupStart = 0;
+        for (int i = lower.startsWith("0x") ? 2 : 0; i <= lower.length(); i++) {
+            if (i < lower.length() && SEPARATORS.indexOf(lower.charAt(i)) < 0) {
+                digits.append(lower.charAt(i));
+                continue;
+            }
+            if (digits.length() == groupStart + 1) {
+                digits.insert(groupStart, '0');
+            }
+            groupStart = digits.length();
+        }
+        return digits.toString();
+    }
 
     /** Six pairs of hex digits with colons in lower case, any other id as it is. */
     public static String kept(String id) {

@@ -208,7 +208,8 @@ public final class ProtoMapper {
         io.nexus.statemachine.model.Allocation source = holding.allocation();
         Allocation.Builder allocation = Allocation.newBuilder()
                 .setPoolId(source.poolId())
-                .setSubscriberId(source.owner().subscriber())
+                .setSubscriberId(holding.subscriber())
+                .setStoredSubscriberId(holding.otherStoredSubscriber())
                 .setIp(source.prefix().address())
                 .setPrefixLength(source.prefix().length())
                 .setAllocType(AllocType.forNumber(source.type().code()))

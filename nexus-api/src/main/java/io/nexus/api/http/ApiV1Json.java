@@ -57,12 +57,15 @@ final class ApiV1Json {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("pool_id", allocation.poolId())
-                .put("subscriber_id", allocation.owner().subscriber())
+                .put("subscriber_id", holding.subscriber())
                 .put("ip", allocation.prefix().address())
                 .put("prefix", allocation.prefix().length())
                 .put("timestamp", time(allocation.allocatedAtMillis()))
                 .put("alloc_type", allocation.type().name().toLowerCase(Locale.ROOT))
                 .put("epoch", allocation.causalLength());
+        if (!holding.otherStoredSubscriber().isEmpty()) {
+            json.put("stored_subscriber_id", holding.otherStoredSubscriber());
+        }
         if (allocation.stage().isOffer()) {
             json.put("state", "offered");
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
 import io.nexus.api.grpc.ClusterMapper;
 import io.nexus.api.grpc.PoolMapper;
 import io.nexus.api.service.AllocationService;
@@ -38,6 +39,7 @@ final class ApiV1Routes {
     private final PoolReader poolReader;
     private final ClusterService cluster;
     private final QueryRoutes queries;
+    private final AllocateConflicts conflicts;
 
     ApiV1Routes(
             AllocationService allocations,
@@ -51,6 +53,7 @@ final class ApiV1Routes {
         this.pools = pools;
         this.poolReader = new PoolReader(pools, lookups);
         this.cluster = cluster;
+        this.conflicts = new AllocateConflicts(lookups);
     }
 
     void register(Routes all) {
@@ -148,18 +151,29 @@ final class ApiV1Routes {
 
     private void allocate(Exchange exchange) {
         Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl", "prefix");
-        exchange.answer(allocations.allocate(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), granted -> {
-            exchange.token(granted.token());
-            exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.holding(), pools::owner));
-        });
+        long deadline = exchange.deadlineNanos();
+        CompletableFuture<Runnable> response = allocations
+                .allocate(request, exchange.retryAgeMillis(), deadline)
+                .<Runnable>thenApply(granted -> () -> granted(exchange, granted))
+                .exceptionallyCompose(thrown -> {
+                    Problem problem = Problems.of(thrown);
+                    return conflicts
+                            .status(request, problem, deadline)
+                            .thenApply(status -> () -> exchange.fail(status, problem));
+                });
+        exchange.answer(response, Runnable::run);
+    }
+
+    private void granted(Exchange exchange, AllocationService.Granted granted) {
+        exchange.token(granted.token());
+        exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.holding(), pools::owner));
     }
 
     private void offer(Exchange exchange) {
         Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl", "prefix");
-        exchange.answer(allocations.offer(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), granted -> {
-            exchange.token(granted.token());
-            exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.holding(), pools::owner));
-        });
+        exchange.answer(
+                allocations.offer(request, exchange.retryAgeMillis(), exchange.deadlineNanos()),
+                granted -> granted(exchange, granted));
     }
 
     private void confirm(Exchange exchange) {

@@ -8,6 +8,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
+import io.nexus.api.keyspace.KeyPath;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.LookupService.Found;
 import io.nexus.api.service.Lookups.AsOf;
@@ -66,6 +67,17 @@ final class Exchange {
     }
 
     /* --------------- request --------------- */
+
+    /**
+     * Javalin drops a parameter with a malformed escape, which would widen a filter or a release. It also replaces bytes
+     * that are not UTF-8, which would make different names equal.
+     */
+    void requireDecodableQuery() {
+        String query = context.queryString();
+        if (query != null) {
+            String unused = KeyPath.decoded("query", query);
+        }
+    }
 
     /** A part of the path, decoded. */
     String path(String name) {
@@ -296,13 +308,21 @@ final class Exchange {
 
     /** @param more what the error's body says besides, where there is one */
     void fail(Problem problem, ObjectNode more) {
-        StatusTable.Row row = StatusTable.row(problem.reason());
+        fail(StatusTable.row(problem.reason()).http(), problem, more);
+    }
+
+    /** Fails with a status other than the usual one for the reason. */
+    void fail(int status, Problem problem) {
+        fail(status, problem, JsonNodeFactory.instance.objectNode());
+    }
+
+    private void fail(int status, Problem problem, ObjectNode more) {
         if (problem.retryAfter() != null) {
             long seconds = Math.max(1, problem.retryAfter().plusMillis(999).toSeconds());
             context.header("Retry-After", Long.toString(seconds));
         }
         String message = spelled(problem.message(), problem.field());
-        error(context, row.http(), problem.reason().name(), message, name(problem), more);
+        error(context, status, problem.reason().name(), message, name(problem), more);
     }
 
     private @Nullable String name(Problem problem) {

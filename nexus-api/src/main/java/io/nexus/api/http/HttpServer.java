@@ -26,6 +26,7 @@ import java.time.InstantSource;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -193,6 +194,8 @@ public final class HttpServer implements AutoCloseable {
     /** @param http as Javalin makes it: takes every URI that can be decoded, so ids may have encoded slashes */
     private ServerConnector connector(Server server, HttpConfiguration http) {
         http.setSendServerVersion(false);
+        // Javalin cannot decode the non-standard UTF-16 escapes and would answer 500.
+        http.setUriCompliance(http.getUriCompliance().without("nexus", UriCompliance.Violation.UTF16_ENCODINGS));
         http.setRequestHeaderSize(HEADER_BYTES_MAX);
         http.setIdleTimeout(Math.max(REQUEST_IDLE_MILLIS, 2 * settings.timeout().toMillis()));
         ServerConnector connector =

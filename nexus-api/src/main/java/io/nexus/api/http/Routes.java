@@ -95,6 +95,7 @@ final class Routes {
         context.attribute(ROUTE, path);
         Exchange exchange = new Exchange(context, terms, spelling);
         try {
+            exchange.requireDecodableQuery();
             action.accept(exchange);
         } catch (ProblemException e) {
             exchange.fail(Problems.of(e));

@@ -75,7 +75,12 @@ public record KeyPath(List<String> elements) {
         }
     }
 
-    private static String decoded(String field, String element) {
+    /**
+     * Decodes percent-encoded UTF-8. A plus sign stays a plus sign.
+     *
+     * @throws ProblemException if an escape is malformed or the bytes are not UTF-8
+     */
+    public static String decoded(String field, String element) {
         if (element.indexOf('%') < 0) {
             return element;
         }

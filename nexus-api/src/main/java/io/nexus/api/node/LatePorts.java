@@ -212,6 +212,11 @@ final class LatePorts {
         }
 
         @Override
+        public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
+            return running(lookups -> lookups.spellingInUse(subscriber, poolIds));
+        }
+
+        @Override
         public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
             return running(lookups -> lookups.past(question, demand, deadlineNanos));
         }

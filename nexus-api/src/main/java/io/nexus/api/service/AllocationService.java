@@ -11,6 +11,7 @@ import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -51,6 +53,7 @@ public final class AllocationService {
     private final PoolCommands commands;
     private final CommandIds ids;
     private final GroupLookups lookups;
+    private final SubscriberResolver resolver;
     private final GroupFinder groups;
     private final GroupCalls groupCalls;
     private final OutlookService outlooks;
@@ -64,9 +67,10 @@ public final class AllocationService {
         this.ids = ports.ids;
         this.commands = new PoolCommands(finder, ports.router, ids);
         this.lookups = new GroupLookups(ports.lookups, groups);
+        this.resolver = new SubscriberResolver(ports.lookups, groups);
         GroupPorts groupPorts = new GroupPorts(groups, finder, commands, ports.router, ids, ports.groupReader);
         this.groupCalls = new GroupCalls(groupPorts);
-        this.outlooks = new OutlookService(groupPorts);
+        this.outlooks = new OutlookService(groupPorts, resolver);
         this.meters = ports.meters;
     }
 
@@ -90,16 +94,32 @@ public final class AllocationService {
      *
      * @param created false: the identity held it already
      */
-    public record Granted(Holding holding, boolean created, Token token) {}
+    public record Granted(Holding holding, boolean created, Token token) {
+        private Granted requestedAs(String subscriber) {
+            return new Granted(holding.requestedAs(subscriber), created, token);
+        }
+    }
 
-    public record Renewed(Holding holding, Token token) {}
+    public record Renewed(Holding holding, Token token) {
+        private Renewed requestedAs(String subscriber) {
+            return new Renewed(holding.requestedAs(subscriber), token);
+        }
+    }
 
     /**
      * What a release freed.
      *
      * @param token null if the allocations were of several segments: a token is of one
      */
-    public record Released(List<Holding> holdings, @Nullable Token token) {}
+    public record Released(List<Holding> holdings, @Nullable Token token) {
+        private Released requestedAs(String subscriber) {
+            return new Released(
+                    holdings.stream()
+                            .map(holding -> holding.requestedAs(subscriber))
+                            .toList(),
+                    token);
+        }
+    }
 
     public CompletableFuture<Granted> allocate(Requests.Allocate request, long deadlineNanos) {
         return allocate(request, 0, deadlineNanos);
@@ -128,7 +148,7 @@ public final class AllocationService {
             long deadlineNanos) {
         long startNanos = System.nanoTime();
         return guarded(() -> {
-                    Identity owner = RequestRules.identity(request.subscriber(), request.duid(), request.iaid());
+                    Identity given = identity(request.subscriber(), request.duid(), request.iaid());
                     String poolId = RequestRules.pool("pool_id", request.poolId());
                     byte[] mac = RequestRules.mac(request.mac());
                     long ttl = checkedTtl.getAsLong();
@@ -136,27 +156,31 @@ public final class AllocationService {
                     int length = RequestRules.length(request.prefixLength());
                     Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
                     String kind = isOffer ? "offer" : "allocate";
-                    return groups.find(poolId, deadlineNanos).thenCompose(group -> {
-                        // A home's receipts are not tied to a group, so the id must tell groups and identities apart.
-                        long commandId = group.isPresent() && idempotency.hasReceipts(router)
-                                ? ids.ofHolding(kind, poolId, owner, idempotency.requestId())
-                                : ids.of(kind, owner.subscriber(), idempotency.requestId());
-                        GroupWish wish = new GroupWish(
-                                owner,
-                                mac,
-                                request.ip(),
-                                request.type(),
-                                ttl,
-                                isOffer,
-                                attachment,
-                                length,
-                                commandId,
-                                idempotency);
-                        return group.isPresent()
-                                ? groupCalls.give(group.get(), wish, deadlineNanos)
-                                : give(poolId, wish, deadlineNanos);
-                    });
+                    return resolver.forAllocation(given, poolId, request.ip(), deadlineNanos)
+                            .thenCompose(owner -> groups.find(poolId, deadlineNanos)
+                                    .thenCompose(group -> {
+                                        // A home's receipts are not tied to a group, so the id must tell groups and
+                                        // identities apart.
+                                        long commandId = group.isPresent() && idempotency.hasReceipts(router)
+                                                ? ids.ofHolding(kind, poolId, given, idempotency.requestId())
+                                                : ids.of(kind, given.subscriber(), idempotency.requestId());
+                                        GroupWish wish = new GroupWish(
+                                                owner,
+                                                mac,
+                                                request.ip(),
+                                                request.type(),
+                                                ttl,
+                                                isOffer,
+                                                attachment,
+                                                length,
+                                                commandId,
+                                                idempotency);
+                                        return group.isPresent()
+                                                ? groupCalls.give(group.get(), wish, deadlineNanos)
+                                                : give(poolId, wish, deadlineNanos);
+                                    }));
                 })
+                .thenApply(granted -> granted.requestedAs(request.subscriber()))
                 .whenComplete((granted, thrown) -> measure(request.poolId(), startNanos, granted, thrown));
     }
 
@@ -171,14 +195,17 @@ public final class AllocationService {
 
     public CompletableFuture<Renewed> confirm(Requests.Confirm request, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
-            Identity owner = RequestRules.identity(request.subscriber(), request.duid(), request.iaid());
+            Identity given = identity(request.subscriber(), request.duid(), request.iaid());
             String poolId = RequestRules.pool("pool_id", request.poolId());
             long ttl = RequestRules.ttl(request.ttlSeconds(), request.type());
             Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
             Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
-            long commandId = ids.ofHolding("confirm", poolId, owner, idempotency.requestId());
-            return groups.find(poolId, deadlineNanos)
-                    .thenCompose(group -> group.isPresent()
+            long commandId = ids.ofHolding("confirm", poolId, given, idempotency.requestId());
+            return update(
+                    given,
+                    poolId,
+                    deadlineNanos,
+                    (owner, group) -> group.isPresent()
                             ? groupCalls.confirm(
                                     group.get(), owner, request, renewalIds(idempotency, commandId), deadlineNanos)
                             : renewed(
@@ -202,15 +229,18 @@ public final class AllocationService {
 
     public CompletableFuture<Renewed> renew(Requests.Renew request, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
-            Identity owner = RequestRules.identity(request.subscriber(), request.duid(), request.iaid());
+            Identity given = identity(request.subscriber(), request.duid(), request.iaid());
             String poolId = RequestRules.pool("pool_id", request.poolId());
             long ttl = RequestRules.ttl(request.ttlSeconds(), null);
             int generation = RequestRules.generation(request.generation());
             Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
             Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
-            long commandId = ids.ofHolding("renew", poolId, owner, idempotency.requestId());
-            return groups.find(poolId, deadlineNanos)
-                    .thenCompose(group -> group.isPresent()
+            long commandId = ids.ofHolding("renew", poolId, given, idempotency.requestId());
+            return update(
+                    given,
+                    poolId,
+                    deadlineNanos,
+                    (owner, group) -> group.isPresent()
                             ? groupCalls.renew(
                                     group.get(), owner, request, renewalIds(idempotency, commandId), deadlineNanos)
                             : renewed(
@@ -220,6 +250,23 @@ public final class AllocationService {
                                     pool -> new Command.Renew(pool.instance(), owner, ttl, generation, attachment),
                                     deadlineNanos));
         });
+    }
+
+    /** Command ids derive from the caller's spelling of the identity, because a retry may resolve to another one. */
+    private Identity identity(String subscriber, String duid, int iaid) {
+        return RequestRules.identity(subscriber, duid, iaid, router.featureLevel());
+    }
+
+    /** Runs a confirm or a renewal with the stored identity and, if the id names one, the pool group. */
+    private CompletableFuture<Renewed> update(
+            Identity given,
+            String poolId,
+            long deadlineNanos,
+            BiFunction<Identity, Optional<GroupEntry>, CompletableFuture<Renewed>> write) {
+        return resolver.forUpdate(given, poolId, deadlineNanos)
+                .thenCompose(
+                        owner -> groups.find(poolId, deadlineNanos).thenCompose(group -> write.apply(owner, group)))
+                .thenApply(renewed -> renewed.requestedAs(given.subscriber()));
     }
 
     private static GroupCalls.Ids renewalIds(Idempotency idempotency, long commandId) {
@@ -255,16 +302,16 @@ public final class AllocationService {
     private CompletableFuture<Released> end(
             Requests.Release request, boolean isDecline, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
-            Identity owner = RequestRules.identity(request.subscriber(), request.duid(), request.iaid());
+            Identity given = identity(request.subscriber(), request.duid(), request.iaid());
             String poolId = RequestRules.pool("pool_id", request.poolId());
             int generation = RequestRules.generation(request.generation());
             String gateway = RequestRules.gateway(request.gateway());
             Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
             String requestId = idempotency.requestId();
             String kind = isDecline ? "decline" : "release";
-            long commandId = ids.of(kind, owner.subscriber(), requestId);
+            long commandId = ids.of(kind, given.subscriber(), requestId);
 
-            return groups.find(poolId, deadlineNanos)
+            Function<Identity, CompletableFuture<Released>> release = owner -> groups.find(poolId, deadlineNanos)
                     .thenCompose(group -> group.isPresent()
                             ? groupCalls.end(
                                     group.get(),
@@ -274,7 +321,7 @@ public final class AllocationService {
                                     new GroupCalls.Ids(
                                             idempotency,
                                             commandId,
-                                            ids.of("seat to " + kind, owner.subscriber(), requestId),
+                                            ids.of("seat to " + kind, given.subscriber(), requestId),
                                             true),
                                     deadlineNanos)
                             : commands.submit(
@@ -284,6 +331,8 @@ public final class AllocationService {
                                             pool -> ending(pool, owner, request.ip(), generation, gateway, isDecline),
                                             deadlineNanos)
                                     .thenApply(done -> new Released(all(done), done.token())));
+            return resolver.release(given, poolId, release, deadlineNanos)
+                    .thenApply(released -> released.requestedAs(given.subscriber()));
         });
     }
 
@@ -321,7 +370,7 @@ public final class AllocationService {
                                     pool -> new Command.Renew(held.instance(), held.owner(), ttl),
                                     deadlineNanos)))
                     .thenApply(all -> all.stream()
-                            .map(done -> new Renewed(one(done), done.token()))
+                            .map(done -> new Renewed(one(done), done.token()).requestedAs(subscriber))
                             .toList());
         });
     }
@@ -348,8 +397,9 @@ public final class AllocationService {
                                 deadlineNanos)))
                         .toList()))
                 .thenApply(all -> new Released(
-                        all.stream().flatMap(done -> all(done).stream()).toList(),
-                        all.size() == 1 ? all.get(0).token() : null)));
+                                all.stream().flatMap(done -> all(done).stream()).toList(),
+                                all.size() == 1 ? all.get(0).token() : null)
+                        .requestedAs(subscriber)));
     }
 
     private static Command release(Allocation held) {

@@ -6,7 +6,10 @@ import io.nexus.api.service.Lookups.Demand;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Ids;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,9 +44,34 @@ final class GroupLookups {
     /** @param poolId of a pool or a group; null: all */
     CompletableFuture<Answer> bySubscriber(
             String subscriber, @Nullable String poolId, Demand demand, long deadlineNanos) {
-        return poolId == null || groups.isPool(poolId)
+        CompletableFuture<Answer> answer = poolId == null || groups.isPool(poolId)
                 ? lookups.bySubscriber(subscriber, poolId, demand, deadlineNanos)
                 : new Search(subscriber, poolId, demand, deadlineNanos).answer();
+        return answer.thenApply(found -> ofBestSpelling(subscriber, found));
+    }
+
+    /** Segments and pools answer separately, so they may have matched different spellings of the id. */
+    private static Answer ofBestSpelling(String subscriber, Answer answer) {
+        List<Allocation> all = answer.allocations();
+        boolean isMixed = false;
+        for (int i = 1; i < all.size(); i++) {
+            isMixed |= !holder(all.get(i)).equals(holder(all.get(0)));
+        }
+        if (!isMixed) {
+            return answer;
+        }
+        List<String> spellings = Ids.spellings(subscriber);
+        String best = Collections.min(
+                all.stream().map(GroupLookups::holder).toList(), Comparator.comparingInt(spellings::indexOf));
+        return new Answer(
+                all.stream()
+                        .filter(allocation -> holder(allocation).equals(best))
+                        .toList(),
+                answer.asOf());
+    }
+
+    private static String holder(Allocation allocation) {
+        return allocation.owner().subscriber();
     }
 
     /** By an id that is a group's, or that this node does not know. */

@@ -1,6 +1,7 @@
 package io.nexus.api.service;
 
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
 import org.jspecify.annotations.Nullable;
 
@@ -8,5 +9,21 @@ import org.jspecify.annotations.Nullable;
  * An allocation with what a gateway needs besides.
  *
  * @param pool null while this node does not know the pool
+ * @param subscriber the id that a response shows: the caller's spelling if the request named one, else the stored id
  */
-public record Holding(Allocation allocation, @Nullable PoolEntry pool) {}
+public record Holding(Allocation allocation, @Nullable PoolEntry pool, String subscriber) {
+    public Holding(Allocation allocation, @Nullable PoolEntry pool) {
+        this(allocation, pool, allocation.owner().subscriber());
+    }
+
+    /** The stored subscriber id if it differs from {@link #subscriber}, else empty. */
+    public String otherStoredSubscriber() {
+        String stored = allocation.owner().subscriber();
+        return stored.equals(subscriber) ? "" : stored;
+    }
+
+    /** The same allocation in a response to a request that named this subscriber id. */
+    Holding requestedAs(String id) {
+        return subscriber.equals(id) ? this : new Holding(allocation, pool, Ids.subscriber(id));
+    }
+}

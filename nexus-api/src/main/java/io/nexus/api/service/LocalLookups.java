@@ -96,7 +96,7 @@ public final class LocalLookups implements Lookups {
     public CompletableFuture<Answer> bySubscriber(
             String subscriber, @Nullable String poolId, Demand demand, long deadlineNanos) {
         @Nullable PoolEntry pool = poolId == null ? null : sources.directory.byId(poolId);
-        return look(Inquiry.bySubscriber(subscriber, poolId), pool, demand, deadlineNanos);
+        return look(Inquiry.byAnySpelling(subscriber, poolId), pool, demand, deadlineNanos);
     }
 
     @Override
@@ -106,7 +106,7 @@ public final class LocalLookups implements Lookups {
                 .filter(Objects::nonNull)
                 .map(PoolEntry::segment)
                 .collect(Collectors.toCollection(TreeSet::new));
-        Inquiry inquiry = Inquiry.bySubscriber(subscriber, null);
+        Inquiry inquiry = Inquiry.byAnySpelling(subscriber, null);
         Answer found = run(new LookupRun.Question(inquiry, concerned, segments(), Demand.LOCAL, System.nanoTime()))
                 .atHand();
         return Optional.ofNullable(found)
@@ -130,6 +130,11 @@ public final class LocalLookups implements Lookups {
         LookupRun run = run(new LookupRun.Question(
                 Inquiry.bySubscriber(subscriber, null), all, all, Demand.LOCAL, System.nanoTime()));
         return here(run::known);
+    }
+
+    @Override
+    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
+        return here(() -> unitReader.spellingInUse(subscriber, poolIds));
     }
 
     @Override

@@ -41,10 +41,21 @@ public final class LookupService {
         public long stalenessMillis() {
             return Lookups.AsOf.stalenessMillis(asOf);
         }
+
+        private Found requestedAs(String subscriber) {
+            return holdings.isEmpty() || holdings.get(0).subscriber().equals(subscriber)
+                    ? this
+                    : new Found(
+                            holdings.stream()
+                                    .map(holding -> holding.requestedAs(subscriber))
+                                    .toList(),
+                            asOf,
+                            answeredBy);
+        }
     }
 
     /**
-     * What the subscriber holds.
+     * What the subscriber holds, under the most exact spelling of its id that holds anything.
      *
      * @param poolId of a pool or a group; null: in all pools
      */
@@ -56,7 +67,7 @@ public final class LookupService {
                         poolId == null ? null : RequestRules.pool("pool_id", poolId),
                         RequestRules.demand(freshness),
                         deadlineNanos))
-                .thenApply(answer -> found(answer, isFilling));
+                .thenApply(answer -> found(answer, isFilling).requestedAs(subscriber));
     }
 
     /** What the subscriber holds as far as this node knows: no owner is waited for, also where nothing is found. */

@@ -4,6 +4,7 @@ import io.nexus.api.records.RecordAge;
 import io.nexus.api.records.Records;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * owner's word.
  */
 public interface Lookups {
+    /** A segment without an exact match answers with the next of {@link Ids#spellings} that it has. */
     CompletableFuture<Answer> bySubscriber(
             String subscriber, @Nullable String poolId, Demand demand, long deadlineNanos);
 
@@ -35,8 +37,11 @@ public interface Lookups {
     /** @param address full-length address or a prefix; finds the allocation that contains it */
     CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadlineNanos);
 
-    /** What a subscriber holds by this node's own store. Nobody is asked, also where nothing is found: it may be behind. */
+    /** What exactly this subscriber id holds by this node's own store. Nobody is asked, also where nothing is found: it may be behind. */
     CompletableFuture<Answer> known(String subscriber);
+
+    /** The spelling under which to store a subscriber's first allocation in these pools, by the local replicas. */
+    CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds);
 
     /**
      * Who had an address at some moment of a time span. Of what the store may not have yet, the owners are waited for; if

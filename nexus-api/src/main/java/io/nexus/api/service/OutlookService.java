@@ -21,15 +21,21 @@ public final class OutlookService {
     private static final Set<Reason> MISTAKES = EnumSet.of(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL);
 
     private final GroupPorts ports;
+    private final SubscriberResolver resolver;
 
-    OutlookService(GroupPorts ports) {
+    OutlookService(GroupPorts ports, SubscriberResolver resolver) {
+        this.resolver = resolver;
         this.ports = ports;
     }
 
     /** One for each pool of a group, in the order in which an allocate asks them; of a pool one. */
     public CompletableFuture<List<Outlook>> foresee(Requests.Foresee request, long deadlineNanos) {
         return AllocationService.guarded(() -> {
-            Identity owner = RequestRules.identity(request.subscriber(), request.duid(), request.iaid());
+            Identity given = RequestRules.identity(
+                    request.subscriber(),
+                    request.duid(),
+                    request.iaid(),
+                    ports.router().featureLevel());
             String poolId = RequestRules.pool("pool_id", request.poolId());
             byte[] mac = RequestRules.mac(request.mac());
             int length = RequestRules.length(request.prefixLength());
@@ -41,7 +47,8 @@ public final class OutlookService {
                                     .thenApply(List::of)
                             : ports.resolve(group.get(), deadlineNanos)
                                     .thenApply(found -> found.candidates(request.ip(), length)))
-                    .thenCompose(pools -> each(pools, owner, mac, request.ip(), deadlineNanos));
+                    .thenCompose(pools -> resolver.forAllocation(given, poolId, request.ip(), deadlineNanos)
+                            .thenCompose(owner -> each(pools, owner, mac, request.ip(), deadlineNanos)));
         });
     }
 

@@ -23,7 +23,7 @@ final class OwnerWire {
         String poolId = inquiry.poolId();
         Token token = inquiry.token();
         if (subscriber != null) {
-            request.setSubscriber(subscriber);
+            request.setSubscriber(subscriber).setAnySpelling(inquiry.anySpelling());
         }
         if (poolId != null) {
             request.setPoolId(poolId);
@@ -49,8 +49,10 @@ final class OwnerWire {
         if (request.getSubscriber().isEmpty()) {
             return Inquiry.POSITION;
         }
-        return Inquiry.bySubscriber(
-                request.getSubscriber(), request.getPoolId().isEmpty() ? null : request.getPoolId());
+        String poolId = request.getPoolId().isEmpty() ? null : request.getPoolId();
+        return request.getAnySpelling()
+                ? Inquiry.byAnySpelling(request.getSubscriber(), poolId)
+                : Inquiry.bySubscriber(request.getSubscriber(), poolId);
     }
 
     static List<Allocation> allocations(OwnerAnswer answer) {

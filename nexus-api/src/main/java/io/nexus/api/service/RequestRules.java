@@ -9,16 +9,15 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Duids;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
-import java.util.HexFormat;
-import java.util.Locale;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * INVALID_FIELD and the field's name as {@code nexus.v1} spells it. Pure.
  */
 public final class RequestRules {
-    private static final Pattern MAC = Pattern.compile("[0-9a-f]{2}(([:-])[0-9a-f]{2})(\\2[0-9a-f]{2}){4}");
-    private static final Pattern DUID = Pattern.compile("([0-9a-f]{2}){1,128}");
     private static final byte[] NONE = {};
 
     private RequestRules() {}
@@ -53,8 +50,15 @@ public final class RequestRules {
         return space;
     }
 
-    static Identity identity(String subscriber, String duid, int iaid) {
-        return new Identity(subscriber(subscriber), duid(duid), iaid);
+    /** Fails with UPGRADE_REQUIRED for a DUID that a replica at this feature level cannot store. */
+    static Identity identity(String subscriber, String duid, int iaid, int featureLevel) {
+        Identity identity = new Identity(subscriber(subscriber), duid(duid), iaid);
+        int required = Duids.requiredFeatureLevel(identity.duid());
+        if (required > featureLevel) {
+            throw Problem.upgradeRequired("A DUID of " + identity.duid().length + " octets", required, featureLevel)
+                    .exception();
+        }
+        return identity;
     }
 
     /** Null if there is none. */
@@ -67,25 +71,11 @@ public final class RequestRules {
     }
 
     static byte[] mac(String text) {
-        if (text.isEmpty()) {
-            return NONE;
-        }
-        String lower = text.toLowerCase(Locale.ROOT);
-        if (!MAC.matcher(lower).matches()) {
-            throw wrong("mac", "%s is not six octets like aa:bb:cc:dd:ee:ff", quoted(text));
-        }
-        return HexFormat.of().parseHex(lower.replaceAll("[:-]", ""));
+        return text.isEmpty() ? NONE : value("mac", Macs.parse(text));
     }
 
     private static byte[] duid(String text) {
-        if (text.isEmpty()) {
-            return NONE;
-        }
-        String lower = text.toLowerCase(Locale.ROOT);
-        if (!DUID.matcher(lower).matches()) {
-            throw wrong("duid", "%s is not 1 to 128 octets in hex", quoted(text));
-        }
-        return HexFormat.of().parseHex(lower);
+        return text.isEmpty() ? NONE : value("duid", Duids.parse(text));
     }
 
     static long ttl(long seconds, @Nullable AllocType type) {

@@ -7,6 +7,7 @@ import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -80,7 +81,10 @@ final class StoreReader {
         String space = inquiry.space();
         Prefix address = inquiry.address();
         if (subscriber != null) {
-            return bySubscriber(rows, subscriber, inquiry.poolId(), segments);
+            Map<Integer, List<Allocation>> exact = bySubscriber(rows, subscriber, inquiry.poolId(), segments);
+            return exact.isEmpty() && inquiry.anySpelling()
+                    ? byOtherSpelling(rows, subscriber, inquiry.poolId(), segments)
+                    : exact;
         }
         return space != null && address != null ? byAddress(rows, space, address, segments) : Map.of();
     }
@@ -113,6 +117,16 @@ final class StoreReader {
         }
         PoolDirectory.PoolUse use = directory.use(pool.instance());
         return use != null && !use.sealed();
+    }
+
+    private Map<Integer, List<Allocation>> byOtherSpelling(
+            NodeRows rows, String subscriber, @Nullable String poolId, Set<Integer> segments) {
+        List<String> spellings = Ids.spellings(subscriber);
+        Map<Integer, List<Allocation>> found = Map.of();
+        for (int i = 1; i < spellings.size() && found.isEmpty(); i++) {
+            found = bySubscriber(rows, spellings.get(i), poolId, segments);
+        }
+        return found;
     }
 
     private Map<Integer, List<Allocation>> bySubscriber(

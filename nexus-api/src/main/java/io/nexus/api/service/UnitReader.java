@@ -6,6 +6,7 @@ import io.nexus.statemachine.allocator.Remains;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -20,7 +21,10 @@ import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +65,79 @@ public final class UnitReader {
         return List.of(view(pool, unit.getAsLong(), row(pool, unit.getAsLong())));
     }
 
-    /** What the subscriber has, what it may come back to, and what is reserved for it. */
+    /**
+     * What the subscriber has, what it may come back to, and what is reserved for it. The result is that of the spelling
+     * that a lookup finds, or else of the most exact spelling that has anything.
+     */
     public List<UnitView> bySubscriber(String subscriber) {
+        Map<String, List<UnitView>> bySpelling = new LinkedHashMap<>();
+        Ids.spellings(subscriber).forEach(spelling -> bySpelling.put(spelling, indexed(spelling)));
+        for (int segment : directory.all().stream().map(PoolEntry::segment).collect(Collectors.toSet())) {
+            store.segment(segment).scan(RowKeys.allOf(RowKeys.RESERVATION), (key, value) -> {
+                PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+                PoolDirectory.PoolUse use = pool == null ? null : directory.use(pool.instance());
+                boolean isOpen = use != null && !use.sealed();
+                Claimant claimant = ReservationRow.decode(value).claimant();
+                List<UnitView> found =
+                        claimant.kind() == Claimant.Kind.SUBSCRIBER ? bySpelling.get(claimant.name()) : null;
+                if (pool != null && isOpen && found != null) {
+                    reserved(pool, RowKeys.unit(key), found);
+                }
+            });
+        }
+        return bySpelling.entrySet().stream()
+                .filter(entry -> holdsAny(entry.getKey(), entry.getValue()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .or(() -> bySpelling.values().stream()
+                        .filter(views -> !views.isEmpty())
+                        .findFirst())
+                .orElse(List.of());
+    }
+
+    /**
+     * The spelling for a subscriber's first allocation in these pools: one that holds an address elsewhere, else one that
+     * may return to an address here. The given spelling is kept if there is neither, or if it has a reservation here.
+     */
+    public String spellingInUse(String subscriber, List<String> poolIds) {
+        String holding = null;
+        String returning = null;
+        for (String spelling : Ids.spellings(subscriber)) {
+            List<UnitView> views = indexed(spelling);
+            if (holdsAny(spelling, views)) {
+                holding = spelling;
+                break;
+            }
+            if (returning == null && views.stream().anyMatch(view -> poolIds.contains(view.poolId()))) {
+                returning = spelling;
+            }
+        }
+        String used = holding == null ? returning : holding;
+        return used == null || used.equals(subscriber) || hasReservation(subscriber, poolIds) ? subscriber : used;
+    }
+
+    private boolean hasReservation(String subscriber, List<String> poolIds) {
+        Claimant claimant = Claimant.subscriber(subscriber);
+        return poolIds.stream()
+                .map(directory::byId)
+                .filter(Objects::nonNull)
+                .flatMap(pool -> reservations(pool).stream())
+                .anyMatch(reservation -> reservation.claimant().equals(claimant));
+    }
+
+    private static boolean holdsAny(String subscriber, List<UnitView> views) {
+        for (UnitView view : views) {
+            Identity owner = view.owner();
+            boolean isHeld = view.state() == State.ACTIVE || view.state() == State.OFFERED;
+            if (isHeld && owner != null && owner.subscriber().equals(subscriber)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The units that exactly this subscriber id holds or may return to. */
+    private List<UnitView> indexed(String subscriber) {
         List<UnitView> found = new ArrayList<>();
         store.holdings(SubscriberHash.of(subscriber), (segment, key, value) -> {
             UnitRow row = UnitRow.decode(value);
@@ -74,19 +149,6 @@ public final class UnitReader {
                 }
             }
         });
-        Claimant claimant = Claimant.subscriber(subscriber);
-        for (int segment : directory.all().stream().map(PoolEntry::segment).collect(Collectors.toSet())) {
-            store.segment(segment).scan(RowKeys.allOf(RowKeys.RESERVATION), (key, value) -> {
-                PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-                PoolDirectory.PoolUse use = pool == null ? null : directory.use(pool.instance());
-                boolean isOpen = use != null && !use.sealed();
-                if (pool != null
-                        && isOpen
-                        && ReservationRow.decode(value).claimant().equals(claimant)) {
-                    reserved(pool, RowKeys.unit(key), found);
-                }
-            });
-        }
         return found;
     }
 

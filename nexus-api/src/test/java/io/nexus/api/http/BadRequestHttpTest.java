@@ -36,7 +36,7 @@ final class BadRequestHttpTest {
                 "/lookup?subscriber_id=a&token=",
                 "/lookup?subscriber_id=a&owner",
                 "/lookup?subscriber_id=a&owner=perhaps",
-                "/api/v1/allocations/a%20b",
+                "/api/v1/allocations/a%09b",
                 "/api/v1/allocations/a?all=1",
                 "/api/v1/pools/%C3%A9",
                 "/api/v1/pools?space=a%20b"

@@ -94,7 +94,7 @@ class QueryHttpTest {
         assertThat(answer.header("X-Nexus-Position")).startsWith("0.1.");
         List<String> lines = answer.body().lines().toList();
         assertThat(lines).hasSize(13);
-        Set<String> ofThePool = Set.of("gateway", "dns", "space");
+        Set<String> ofThePool = Set.of("gateway", "dns", "space", "stored_subscriber_id");
         assertThat(lines.get(0).split(","))
                 .as("the columns of an export")
                 .containsExactlyElementsOf(Allocation.getDescriptor().getFields().stream()

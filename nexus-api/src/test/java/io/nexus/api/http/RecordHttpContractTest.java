@@ -145,7 +145,7 @@ final class RecordHttpContractTest {
         assertField("/api/v1/subscribers/x", "{\"metadata\":{\"a\":1}}", "metadata");
         assertField("/api/v1/subscribers/x/session", "{\"started_at\":\"yesterday\"}", "started_at");
         assertField("/api/v1/subscribers/x/session", "{\"input_octets\":-1}", "input_octets");
-        assertField("/api/v1/subscribers/%20", "{}", "id");
+        assertField("/api/v1/subscribers/%09", "{}", "id");
         String large = "\"" + "x".repeat(1_000) + "\"";
         String entries = java.util.stream.IntStream.range(0, 9)
                 .mapToObj(i -> "\"k" + i + "\":" + large)

@@ -6,6 +6,7 @@ import io.nexus.api.service.PastReader;
 import io.nexus.api.service.UnitReader;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
@@ -68,7 +69,8 @@ public final class ScanningLookups implements Lookups {
         return answer(
                 demand,
                 pool == null ? everySegment() : IntStream.of(pool.segment()),
-                of(subscriber)
+                Ids.spellings(subscriber).stream()
+                        .flatMap(this::of)
                         .filter(allocation ->
                                 poolId == null || allocation.poolId().equals(poolId))
                         .toList());
@@ -85,6 +87,11 @@ public final class ScanningLookups implements Lookups {
                 Demand.LOCAL,
                 IntStream.empty(),
                 behind ? List.of() : of(subscriber).toList());
+    }
+
+    @Override
+    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
+        return CompletableFuture.completedFuture(new UnitReader(store, directory).spellingInUse(subscriber, poolIds));
     }
 
     private Stream<Allocation> of(String subscriber) {

@@ -135,7 +135,7 @@ final class AllocationServiceTest {
         assertField("mac", request("a", "p", Map.of("mac", "aa:bb:cc:dd:ee")));
         assertField("mac", request("a", "p", Map.of("mac", "aa:bb-cc:dd:ee:ff")));
         assertField("duid", request("a", "p", Map.of("duid", "abc")));
-        assertField("duid", request("a", "p", Map.of("duid", "00".repeat(129))));
+        assertField("duid", request("a", "p", Map.of("duid", "00".repeat(131))));
         assertField("ip", request("a", "p", Map.of("ip", "10.0.0.256")));
         assertField("ip", request("a", "p", Map.of("ip", "010.0.0.9")));
         assertField("ip", request("a", "p", Map.of("ip", "10.1.0.9")));

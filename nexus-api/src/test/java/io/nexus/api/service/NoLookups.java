@@ -41,6 +41,11 @@ class NoLookups implements Lookups {
     }
 
     @Override
+    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
+        return never();
+    }
+
+    @Override
     public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
         return never();
     }

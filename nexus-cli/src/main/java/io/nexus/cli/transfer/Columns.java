@@ -11,8 +11,8 @@ import java.util.Set;
 
 /** What is written of a pool and of an allocation: the fields of the API by their names, in the order of the API. */
 public final class Columns {
-    /** What an allocation has from its pool. */
-    private static final Set<String> DERIVED = Set.of("gateway", "dns", "space");
+    /** What an allocation has from its pool or from the request. */
+    private static final Set<String> DERIVED = Set.of("gateway", "dns", "space", "stored_subscriber_id");
 
     private Columns() {}
 

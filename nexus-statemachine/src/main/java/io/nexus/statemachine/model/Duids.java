@@ -4,9 +4,11 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** DHCPv6 client identifiers (RFC 8415): 1 to 128 octets in hex. */
+/** DHCPv6 client identifiers (RFC 8415, section 11.1): a two-octet type and up to 128 more octets, in hex. */
 public final class Duids {
-    public static final int OCTETS_MAX = 128;
+    public static final int OCTETS_MAX = 130;
+
+    private static final int BASE_LEVEL_OCTETS_MAX = 128;
 
     private static final Pattern BARE = Pattern.compile("(?:0[xX])?((?:\\p{XDigit}{2})+)");
     private static final Pattern SEPARATED = Pattern.compile(
@@ -34,6 +36,11 @@ public final class Duids {
         return octets.length <= OCTETS_MAX
                 ? Parsed.ok(octets)
                 : Parsed.bad("%s has %d octets, at most %d are possible", Quoted.of(text), octets.length, OCTETS_MAX);
+    }
+
+    /** The lowest {@link FeatureLevel} at which a command may name a holder with this DUID. */
+    public static int requiredFeatureLevel(byte[] octets) {
+        return octets.length > BASE_LEVEL_OCTETS_MAX ? FeatureLevel.LEVEL_1 : FeatureLevel.BASE;
     }
 
     /** Lower case with colons; the empty text for no octets. */

@@ -7,7 +7,7 @@ import java.util.Arrays;
  * (RFC 8415). Two requests with equal identities in one pool mean the same allocation.
  *
  * @param subscriber 1 to 256 bytes of UTF-8
- * @param duid up to 128 octets; empty if none
+ * @param duid up to 130 octets; empty if none
  * @param iaid 0 if none
  */
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are by content, below

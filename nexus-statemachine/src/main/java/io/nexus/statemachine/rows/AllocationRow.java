@@ -66,7 +66,7 @@ public record AllocationRow(
 
     public static final int MAC_BYTES = 6;
     public static final int SUBSCRIBER_BYTES_MAX = 256;
-    public static final int DUID_BYTES_MAX = 128;
+    public static final int DUID_BYTES_MAX = 130;
     private static final byte[] NOTHING = new byte[0];
 
     /** One that is given, to somebody somewhere. */

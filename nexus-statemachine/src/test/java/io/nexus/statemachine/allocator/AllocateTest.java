@@ -272,7 +272,7 @@ class AllocateTest {
         segment.with(1, "10.0.0.0/24", 32);
         assertThat(field(Identity.of(""), TestSegment.NO_MAC)).isEqualTo("subscriber_id");
         assertThat(field(Identity.of("ü".repeat(129)), TestSegment.NO_MAC)).isEqualTo("subscriber_id");
-        assertThat(field(new Identity("a", new byte[129], 0), TestSegment.NO_MAC))
+        assertThat(field(new Identity("a", new byte[131], 0), TestSegment.NO_MAC))
                 .isEqualTo("duid");
         assertThat(field(Identity.of("a"), new byte[5])).isEqualTo("mac");
         Identity longest = new Identity("ü".repeat(128), new byte[128], -1);

@@ -87,7 +87,7 @@ class IdsTest {
     void duid_withOrWithoutColons_isReadAndWrittenCanonically() {
         assertThat(Duids.format(Duids.parse("00:03:00:01:AA:bb").get())).isEqualTo("00:03:00:01:aa:bb");
         assertThat(Duids.format(Duids.parse("00030001AAbb").get())).isEqualTo("00:03:00:01:aa:bb");
-        assertThat(Duids.parse("ab".repeat(128)).get()).hasSize(128);
+        assertThat(Duids.parse("ab".repeat(130)).get()).hasSize(130);
     }
 
     @ParameterizedTest
@@ -98,7 +98,7 @@ class IdsTest {
 
     @Test
     void duid_tooLong_isRefused() {
-        assertThat(Duids.parse("ab".repeat(129)).problem()).contains("has 129 octets, at most 128");
+        assertThat(Duids.parse("ab".repeat(131)).problem()).contains("has 131 octets, at most 130");
         assertThat(Duids.parse("ab".repeat(1_000_000)).problem()).hasSizeLessThan(200);
     }
 }

@@ -44,6 +44,9 @@ final class AllocationCache implements WatchListener {
     private final PoolGroups groups;
     private final Map<String, Row> byKey = new HashMap<>();
     private final Map<Holder, String> byHolder = new HashMap<>();
+
+    /** By {@link Holder#canonical}, for the MAC addresses that are stored in another notation. */
+    private final Map<Holder, String> byCanonicalHolder = new HashMap<>();
     /** What ended lately, so that an answer on its way does not bring it back. */
     private final Map<String, Ending> endings = new LinkedHashMap<>() {
         @Override
@@ -74,7 +77,18 @@ final class AllocationCache implements WatchListener {
     /* --------------- what is in it --------------- */
 
     synchronized @Nullable Cached find(Holder holder) {
-        return first(holder.pool(), pool -> byHolder.get(holder.in(pool)));
+        Cached exact = first(holder.pool(), pool -> byHolder.get(holder.in(pool)));
+        return exact != null ? exact : first(holder.pool(), pool -> keyOf(holder.in(pool)));
+    }
+
+    /** An exact match wins over another notation of the same MAC address, as in the cluster. */
+    private @Nullable String keyOf(Holder holder) {
+        String exact = byHolder.get(holder);
+        if (exact != null) {
+            return exact;
+        }
+        Holder canonical = holder.canonical();
+        return byHolder.getOrDefault(canonical, byCanonicalHolder.get(canonical));
     }
 
     /** Of an exact address, or the base address of a prefix. */
@@ -114,7 +128,7 @@ final class AllocationCache implements WatchListener {
             return byKey.get(key(found.allocation()));
         }
         return Stream.concat(Stream.of(holder.pool()), groups.pools(holder.pool()).stream())
-                .map(pool -> byKey.get(byHolder.getOrDefault(holder.in(pool), "")))
+                .map(pool -> byKey.get(keyOf(holder.in(pool))))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -163,7 +177,18 @@ final class AllocationCache implements WatchListener {
     synchronized void given(Allocation allocation, String asked, boolean isNew) {
         groups.gave(allocation.getPoolId());
         String group = asked.equals(allocation.getPoolId()) ? "" : asked;
-        store(new Row(allocation, 0, round, group, isNew, nanoClock.getAsLong()));
+        store(new Row(asStored(allocation), 0, round, group, isNew, nanoClock.getAsLong()));
+    }
+
+    /** A response repeats the request's spelling of the subscriber id, but the watch reports the stored one. */
+    private static Allocation asStored(Allocation allocation) {
+        String stored = allocation.getStoredSubscriberId();
+        return stored.isEmpty()
+                ? allocation
+                : allocation.toBuilder()
+                        .setSubscriberId(stored)
+                        .clearStoredSubscriberId()
+                        .build();
     }
 
     /** The cluster says that this holding is over. */
@@ -278,16 +303,28 @@ final class AllocationCache implements WatchListener {
         Row other = byKey.get(byHolder.getOrDefault(kept.holder(), key));
         // The watch may still tell of what its holder had before.
         if (other == null || !other.isLater(kept)) {
-            byHolder.put(kept.holder(), key);
+            index(kept.holder(), key);
         }
         if (isGroups && !kept.group().isEmpty()) {
-            byHolder.put(kept.inGroup(), key);
+            index(kept.inGroup(), key);
+        }
+    }
+
+    private void index(Holder holder, String key) {
+        byHolder.put(holder, key);
+        Holder canonical = holder.canonical();
+        if (!canonical.equals(holder)) {
+            byCanonicalHolder.put(canonical, key);
         }
     }
 
     private void forget(Row row, String key) {
-        byHolder.remove(row.holder(), key);
-        byHolder.remove(row.inGroup(), key);
+        for (Holder holder : List.of(row.holder(), row.inGroup())) {
+            byHolder.remove(holder, key);
+            if (!byCanonicalHolder.isEmpty()) {
+                byCanonicalHolder.remove(holder.canonical(), key);
+            }
+        }
     }
 
     private boolean isOvertaken(@Nullable Ending ending, Allocation allocation, int instance) {

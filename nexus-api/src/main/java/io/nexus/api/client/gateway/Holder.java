@@ -13,6 +13,7 @@ import io.nexus.api.v1.ReleaseRequest;
 public record Holder(String subscriber, String pool, String duid, int iaid) {
     public Holder {
         subscriber = SubscriberIds.kept(subscriber);
+        duid = duid.isEmpty() ? duid : SubscriberIds.bareHex(duid);
     }
 
     /** A subscriber that is known by its id alone. */
@@ -23,6 +24,12 @@ public record Holder(String subscriber, String pool, String duid, int iaid) {
     /** The same with another pool or group. */
     Holder in(String other) {
         return new Holder(subscriber, other, duid, iaid);
+    }
+
+    /** The same holder for every notation of a subscriber id that is a MAC address. */
+    Holder canonical() {
+        String id = SubscriberIds.canonical(subscriber);
+        return id.equals(subscriber) ? this : new Holder(id, pool, duid, iaid);
     }
 
     static Holder of(Allocation allocation) {

@@ -23,7 +23,7 @@ final class ApiBodies {
             schemas.name(
                     "AllocateBody" + suffix,
                     claim(new Fields().always("subscriber_id", text()).always("pool_id", text()), ttl)
-                            .sometimes("mac", text())
+                            .sometimes("mac", text("in any usual notation"))
                             .sometimes(
                                     suffix.isEmpty() ? "prefix_length" : "prefix",
                                     whole("of a group's pools those of this length first"))

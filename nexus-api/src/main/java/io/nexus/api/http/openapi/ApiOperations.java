@@ -136,6 +136,10 @@ final class ApiOperations {
                 .takes(ref("AllocateBodyV1"))
                 .json(201, "given", ref("AllocationV1"))
                 .json(200, "the subscriber has it already", ref("AllocationV1"))
+                .json(
+                        422,
+                        "instead of 409 if the pool refuses a subscriber that holds an address in another pool",
+                        ref("Error"))
                 .fails(GRANTS)
                 .deduplicated();
         on("POST /api/v1/offers", ALLOCATIONS, "offer", "Offer an address, which ends by itself unless it is confirmed")

@@ -129,7 +129,8 @@ final class ApiSchemas {
     private static ObjectNode allocation(boolean found) {
         Fields fields = new Fields()
                 .always("pool_id", text())
-                .always("subscriber_id", text())
+                .always("subscriber_id", text("as the request spelled it, if it named a subscriber"))
+                .sometimes("stored_subscriber_id", text("the stored spelling, if the request used another one"))
                 .always("ip", text("a bare address, never with a length"))
                 .always("prefix", whole("the length: 32 for an IPv4 address"))
                 .always("timestamp", time())
