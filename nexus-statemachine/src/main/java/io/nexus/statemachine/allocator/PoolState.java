@@ -133,7 +133,7 @@ final class PoolState {
         return switch (terms().policy()) {
             case ROTATE -> units.nextFree(cursor);
             case LOWEST, LRU -> units.nextFree(0);
-            case RANDOM -> units.nextFree(plan.staying().at(UnitBitmap.mix(seed)));
+            case RANDOM -> units.nextFree(plan.stayingUnitAt(UnitBitmap.mix(seed)));
         };
     }
 

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.RowKeys;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -33,10 +34,15 @@ final class Shrinking {
 
     /** How many of the pool's allocations are outside of the part that stays. */
     static long leaving(PoolState pool) {
-        UnitRange staying = pool.plan().staying();
-        return staying.count() == pool.plan().unitCount()
-                ? 0
-                : pool.allocated() - pool.given().rangeCardinality(staying.first(), staying.last() + 1);
+        List<UnitRange> staying = pool.plan().stayingUnits();
+        if (staying.get(0).count() == pool.plan().unitCount()) {
+            return 0;
+        }
+        long leaving = pool.allocated();
+        for (UnitRange range : staying) {
+            leaving -= pool.given().rangeCardinality(range.first(), range.last() + 1);
+        }
+        return leaving;
     }
 
     /** How many are in it: what counts for how full the pool is. */
@@ -78,7 +84,7 @@ final class Shrinking {
 
     /** True if nothing may come back to the unit any more: who looks whether the rest is empty looks once. */
     static boolean isClosed(PoolState pool, long unit, RestoredPools restored) {
-        return !pool.plan().staying().contains(unit) && (pool.plan().isGivenUp(unit) || !isFilling(pool, restored));
+        return !pool.plan().stays(unit) && (pool.plan().isGivenUp(unit) || !isFilling(pool, restored));
     }
 
     private static boolean isFilling(PoolState pool, RestoredPools restored) {
@@ -92,15 +98,15 @@ final class Shrinking {
      * The pool may be shrinking again by now: what leaves only then is its own still.
      */
     void giveUp(PoolState pool) {
-        UnitRange own = pool.plan().own();
-        if (own.count() == pool.plan().unitCount()) {
+        List<UnitRange> own = pool.plan().ownUnits();
+        if (own.get(0).count() == pool.plan().unitCount()) {
             return;
         }
         RoaringBitmap lost = pool.given().clone();
-        lost.remove(own.first(), own.last() + 1);
+        own.forEach(range -> lost.remove(range.first(), range.last() + 1));
         lost.forEach((int bit) -> end(draft.at(pool, bit & RowKeys.UNIT_MAX)));
         pool.reservations().units().stream()
-                .filter(unit -> !own.contains(unit))
+                .filter(pool.plan()::isGivenUp)
                 .forEach(unit -> draft.unreserve(pool, unit));
         forgetOrder(pool);
     }

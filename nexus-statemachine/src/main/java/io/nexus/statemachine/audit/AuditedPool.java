@@ -61,7 +61,7 @@ final class AuditedPool {
         int floor = known == null ? 0 : known.floor();
         if (row instanceof AllocationRow allocation) {
             allocated++;
-            leaving += plan.staying().contains(unit) ? 0 : 1;
+            leaving += plan.stays(unit) ? 0 : 1;
             findings.check(!sealed, Kind.POOL, "%s is allocated in a pool that is gone", at(unit));
             findings.check(
                     allocation.causalLength() <= floor + 1,

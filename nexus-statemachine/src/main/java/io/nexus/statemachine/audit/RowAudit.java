@@ -3,8 +3,8 @@ package io.nexus.statemachine.audit;
 import io.nexus.crdt.Digest;
 import io.nexus.statemachine.audit.Violation.Kind;
 import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RecentRow;
@@ -15,6 +15,7 @@ import io.nexus.statemachine.storage.IndexRule;
 import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -132,18 +133,20 @@ final class RowAudit {
 
     /** What a pool gives up may be another's before this segment hears that it has shrunk. */
     private void checkOverlaps(List<PoolEntry> space) {
-        space.sort((a, b) -> a.spec().staying().compareTo(b.spec().staying()));
+        space.sort(Comparator.comparing(
+                        (PoolEntry pool) -> pool.spec().stayingAddresses().first())
+                .thenComparing(pool -> pool.spec().staying()));
         PoolEntry before = null;
         for (PoolEntry pool : space) {
-            Prefix cidr = pool.spec().staying();
-            if (before != null && before.spec().staying().overlaps(cidr)) {
+            AddressRange addresses = pool.spec().stayingAddresses();
+            if (before != null && before.spec().stayingAddresses().overlaps(addresses)) {
                 findings.add(
                         Kind.OVERLAP,
                         "pools %s and %s of space %s both have %s",
                         before.spec().id(),
                         pool.spec().id(),
                         pool.spec().space(),
-                        cidr);
+                        addresses.intersection(before.spec().stayingAddresses()));
             } else {
                 before = pool; // the wider one stays: others may lie in it too
             }

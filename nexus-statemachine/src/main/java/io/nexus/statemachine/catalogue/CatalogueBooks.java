@@ -6,6 +6,7 @@ import io.nexus.statemachine.command.CatalogueCommand.CreateGroup;
 import io.nexus.statemachine.command.CatalogueCommand.FindGroup;
 import io.nexus.statemachine.command.CatalogueCommand.FindIsp;
 import io.nexus.statemachine.command.CatalogueCommand.GiveUpRemoval;
+import io.nexus.statemachine.command.CatalogueCommand.MergeIsp;
 import io.nexus.statemachine.command.CatalogueCommand.PutIsp;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveGroup;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveIsp;
@@ -16,6 +17,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.storage.Rows;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,12 @@ final class CatalogueBooks {
 
     boolean isGroup(String id) {
         return groups.byId(id) != null;
+    }
+
+    /** Why a group of the pool does not allow this change to it; null if every group does. */
+    @Nullable
+    Rejected groupConflict(PoolSpec changed) {
+        return groups.attributeConflict(changed);
     }
 
     /** Takes a pool out of the catalogue that its segment has ended. */
@@ -115,6 +123,8 @@ final class CatalogueBooks {
             return groups.find(find.id());
         } else if (command instanceof PutIsp put) {
             return isps.put(put, 1, pending);
+        } else if (command instanceof MergeIsp merge) {
+            return isps.merge(merge, pending);
         } else if (command instanceof RemoveIsp remove) {
             return isps.remove(remove, pending);
         }

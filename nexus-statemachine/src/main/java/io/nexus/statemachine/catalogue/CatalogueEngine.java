@@ -53,13 +53,13 @@ public final class CatalogueEngine implements Engine {
     public static final int SEGMENTS_MAX = 64;
 
     private final PoolIndex pools = new PoolIndex();
-    private final PoolChanges changes = new PoolChanges(pools);
     private final RecentCreations creations = new RecentCreations();
     private final CatalogueDeduplicator deduplicator = new CatalogueDeduplicator();
     private final PoolNumbers numbers = new PoolNumbers();
     private final Rebuilding rebuilding = new Rebuilding();
     private final PoolPages told = new PoolPages();
     private final CatalogueBooks books = new CatalogueBooks(pools);
+    private final PoolChanges changes = new PoolChanges(pools, books);
     private final CatalogueRestoring restoring =
             new CatalogueRestoring(pools, books, rebuilding, this::refusal, numbers, this::lonePlace);
     private @Nullable Rows rows;
@@ -339,7 +339,7 @@ public final class CatalogueEngine implements Engine {
             AddressPlan.of(spec);
             return null;
         } catch (IllegalArgumentException e) {
-            return new Rejected(Reason.INVALID_FIELD, "cidr", String.valueOf(e.getMessage()));
+            return new Rejected(Reason.INVALID_FIELD, spec.addressesField(), String.valueOf(e.getMessage()));
         }
     }
 

@@ -11,6 +11,8 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.Rows;
 import java.nio.ByteBuffer;
@@ -19,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,7 +209,49 @@ final class GroupBook {
                 return invalid("pools", "'" + id + "' is of another family: a group is IPv4 or IPv6");
             }
         }
+        String conflict = attributeConflict(specs(ids).toList());
+        return conflict == null ? null : invalid("pools", conflict);
+    }
+
+    /** Why the changed pool would disagree with one of its groups on the RADIUS attribute; null if it would not. */
+    @Nullable
+    Rejected attributeConflict(PoolSpec changed) {
+        for (GroupEntry group : groups.values()) {
+            if (!group.pools().contains(changed.id())) {
+                continue;
+            }
+            String conflict = attributeConflict(specs(group.pools())
+                    .map(pool -> pool.id().equals(changed.id()) ? changed : pool)
+                    .toList());
+            if (conflict != null) {
+                return invalid(
+                        "radius_attribute", conflict + ". Take the pool out of group '" + group.id() + "' first");
+            }
+        }
         return null;
+    }
+
+    /** Pools that all use the default for their length may differ, as in a group of /56 and /64 pools. */
+    private static @Nullable String attributeConflict(List<PoolSpec> members) {
+        PoolSpec named = members.stream()
+                .filter(pool -> pool.radiusAttribute() != null)
+                .findFirst()
+                .orElse(null);
+        if (named == null) {
+            return null;
+        }
+        RadiusAttribute attribute = RadiusAttribute.of(named);
+        for (PoolSpec pool : members) {
+            if (RadiusAttribute.of(pool) != attribute) {
+                return "pool '" + named.id() + "' uses " + attribute.text() + " and pool '" + pool.id() + "' uses "
+                        + RadiusAttribute.of(pool).text() + ": the pools of a group must agree on the RADIUS attribute";
+            }
+        }
+        return null;
+    }
+
+    private Stream<PoolSpec> specs(List<String> ids) {
+        return ids.stream().flatMap(id -> Stream.ofNullable(pools.byId(id))).map(PoolEntry::spec);
     }
 
     private Outcome store(GroupEntry group, PendingRows pending) {

@@ -3,6 +3,7 @@ package io.nexus.statemachine.catalogue;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.IspEntryCodec;
+import io.nexus.statemachine.command.CatalogueCommand.MergeIsp;
 import io.nexus.statemachine.command.CatalogueCommand.PutIsp;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveIsp;
 import io.nexus.statemachine.command.Outcome;
@@ -13,6 +14,7 @@ import io.nexus.statemachine.model.FieldProblem;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspRules;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.Rows;
@@ -107,6 +109,17 @@ final class IspBook {
                 new ByteWriter().u32(lastRevision).toByteArray());
         pending.put(CatalogueKeys.isp(spec.id()), IspEntryCodec.encode(entry));
         return new IspAccepted(true, entry);
+    }
+
+    Outcome merge(MergeIsp command, PendingRows pending) {
+        IspSpec spec = command.put().spec();
+        IspEntry before = isps.get(spec.id());
+        LoginPolicy stored =
+                before == null ? LoginPolicy.DEFAULT : before.spec().loginPolicy();
+        LoginPolicy merged = new LoginPolicy(
+                (command.keepSecondLine() ? stored : spec.loginPolicy()).rejectSecondLine(),
+                (command.keepPartialLogin() ? stored : spec.loginPolicy()).admitPartial());
+        return put(new PutIsp(spec.withLoginPolicy(merged), command.put().revision()), 1, pending);
     }
 
     private @Nullable Rejected problem(IspSpec spec) {

@@ -1,8 +1,8 @@
 package io.nexus.statemachine.catalogue;
 
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolSpec;
-import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import org.jspecify.annotations.Nullable;
 
@@ -24,19 +24,19 @@ final class PoolAmendment {
         if (wanted.replicas() != now.replicas()) {
             return invalid("replicas", "pool " + now.id() + " keeps the replicas that it was created with");
         }
-        Prefix cidr = wanted.cidr();
-        boolean containsAll = cidr.family() == now.cidr().family() && cidr.contains(now.cidr());
-        if (!containsAll) {
+        AddressRange addresses = wanted.addresses();
+        if (!addresses.contains(now.addresses())) {
             return invalid(
-                    "cidr",
-                    cidr + " neither contains " + now.cidr()
+                    wanted.addressesField(),
+                    wanted.addressesText() + " neither contains " + now.addressesText()
                             + " nor lies inside of it: a pool grows around what it has,"
                             + " or shrinks to a part of that");
         }
-        Prefix part = wanted.extent().shrinksTo();
-        return part == null || (cidr.contains(part) && !part.equals(cidr))
+        AddressRange part = wanted.stayingAddresses();
+        return wanted.extent().shrinksTo() == null || (addresses.contains(part) && !part.equals(addresses))
                 ? null
-                : invalid("cidr", part + " is not a part of " + cidr);
+                : invalid(
+                        wanted.addressesField(), wanted.stayingText() + " is not a part of " + wanted.addressesText());
     }
 
     private static Rejected invalid(String field, String detail) {

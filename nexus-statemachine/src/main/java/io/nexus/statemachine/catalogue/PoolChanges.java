@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PoolChanges {
     private final PoolIndex pools;
+    private final CatalogueBooks books;
 
-    PoolChanges(PoolIndex pools) {
+    PoolChanges(PoolIndex pools, CatalogueBooks books) {
         this.pools = pools;
+        this.books = books;
     }
 
     Outcome update(UpdatePool command, PendingRows pending) {
@@ -40,6 +42,9 @@ final class PoolChanges {
             return changed(entry);
         }
         Rejected problem = PoolAmendment.problem(entry.spec(), wanted);
+        if (problem == null && wanted.radiusAttribute() != entry.spec().radiusAttribute()) {
+            problem = books.groupConflict(wanted);
+        }
         return problem == null ? revise(entry, entry.changed(wanted), pending) : problem;
     }
 
@@ -77,7 +82,8 @@ final class PoolChanges {
     /** Whoever has the name or some of the room of the pool here, itself too. */
     private Stream<PoolEntry> inPlaceOf(PoolEntry entry) {
         PoolSpec spec = entry.spec();
-        return Stream.concat(Stream.ofNullable(pools.byId(spec.id())), pools.allOverlapping(spec.space(), spec.cidr()))
+        return Stream.concat(
+                        Stream.ofNullable(pools.byId(spec.id())), pools.allOverlapping(spec.space(), spec.addresses()))
                 .distinct();
     }
 
@@ -109,7 +115,7 @@ final class PoolChanges {
         }
         // A segment has shrunk a pool one revision before the catalogue, and waits to hear of that one.
         boolean hasShrunk = there.spec().extent().shrinksTo() == null
-                && !there.spec().extent().widest().equals(there.spec().cidr());
+                && !there.spec().everOwned().equals(there.spec().addresses());
         PoolEntry next = hasShrunk ? there.changed(there.spec()) : there;
         return next.revision() > here.revision() && revise(here, next, pending) instanceof Accepted;
     }
@@ -137,14 +143,14 @@ final class PoolChanges {
     /** Why the space has no room for the pool; null if it has. */
     @Nullable
     Outcome overlap(PoolSpec spec) {
-        PoolEntry other = pools.overlapping(spec.space(), spec.cidr());
+        PoolEntry other = pools.overlapping(spec.space(), spec.addresses());
         if (other == null) {
             return null;
         }
         return new Rejected(
                 Reason.POOL_OVERLAPS,
-                "cidr",
-                spec.cidr() + " overlaps " + other.spec().cidr() + " of pool '"
+                spec.addressesField(),
+                spec.addressesText() + " overlaps " + other.spec().addressesText() + " of pool '"
                         + other.spec().id() + "' in space '" + spec.space() + "'");
     }
 }

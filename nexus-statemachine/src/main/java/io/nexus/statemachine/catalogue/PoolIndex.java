@@ -1,5 +1,6 @@
 package io.nexus.statemachine.catalogue;
 
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
@@ -43,40 +44,38 @@ final class PoolIndex {
         return byInstance.get(instance);
     }
 
-    /** The pool of the space that has addresses in common with the CIDR; of several the lowest. */
+    /** The pool of the space that has addresses in common with the range; of several the lowest. */
     @Nullable
-    PoolEntry overlapping(String space, Prefix cidr) {
-        return allOverlapping(space, cidr).findFirst().orElse(null);
+    PoolEntry overlapping(String space, AddressRange range) {
+        return allOverlapping(space, range).findFirst().orElse(null);
     }
 
     /**
-     * The pools of the space that have addresses in common with the CIDR, ascending. The pools of a space are disjoint:
-     * what contains the CIDR can only be the pool before it, what lies within it follows it.
+     * The pools of the space that have addresses in common with the range, ascending. The pools of a space are disjoint
+     * and keyed by their first address, so only the last one that starts before the range can reach into it.
      */
-    Stream<PoolEntry> allOverlapping(String space, Prefix cidr) {
+    Stream<PoolEntry> allOverlapping(String space, AddressRange range) {
         NavigableMap<Prefix, PoolEntry> pools = bySpace.get(space);
         if (pools == null) {
             return Stream.empty();
         }
-        Prefix before = pools.floorKey(cidr);
-        NavigableMap<Prefix, PoolEntry> from =
-                before != null && before.overlaps(cidr) ? pools.tailMap(before, true) : pools.tailMap(cidr, false);
-        return from.entrySet().stream()
-                .takeWhile(pool -> pool.getKey().overlaps(cidr))
-                .map(Map.Entry::getValue);
+        Prefix before = pools.floorKey(range.first());
+        return pools.subMap(before != null ? before : range.first(), true, range.last(), true).values().stream()
+                .filter(pool -> pool.spec().addresses().overlaps(range));
     }
 
     void add(PoolEntry entry) {
         PoolSpec spec = entry.spec();
         Invariant.check(
-                overlapping(spec.space(), spec.cidr()) == null,
+                overlapping(spec.space(), spec.addresses()) == null,
                 "pool %s overlaps another of space %s",
                 spec.id(),
                 spec.space());
         PoolEntry sameId = byId.put(spec.id(), entry);
         PoolEntry sameInstance = byInstance.put(entry.instance(), entry);
         Invariant.check(sameId == null && sameInstance == null, "pool %s is there twice", spec.id());
-        bySpace.computeIfAbsent(spec.space(), space -> new TreeMap<>()).put(spec.cidr(), entry);
+        bySpace.computeIfAbsent(spec.space(), space -> new TreeMap<>())
+                .put(spec.addresses().first(), entry);
         countBySegment.merge(entry.segment(), 1, Integer::sum);
     }
 
@@ -86,7 +85,7 @@ final class PoolIndex {
         byInstance.remove(entry.instance());
         countBySegment.merge(entry.segment(), -1, Integer::sum);
         NavigableMap<Prefix, PoolEntry> pools = bySpace.get(spec.space());
-        PoolEntry removed = pools == null ? null : pools.remove(spec.cidr());
+        PoolEntry removed = pools == null ? null : pools.remove(spec.addresses().first());
         Invariant.check(pools != null && entry.equals(removed), "pool %s is not where it was put", spec.id());
         if (pools != null && pools.isEmpty()) {
             bySpace.remove(spec.space());

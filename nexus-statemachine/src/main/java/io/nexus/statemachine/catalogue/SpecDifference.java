@@ -24,7 +24,10 @@ final class SpecDifference {
 
     static List<String> between(PoolSpec a, PoolSpec b) {
         List<String> fields = new ArrayList<>();
-        add(fields, "cidr", a.cidr(), b.cidr());
+        add(fields, "cidr", a.subnet(), b.subnet());
+        add(fields, "range", a.range() == null ? null : a.addresses(), b.range() == null ? null : b.addresses());
+        add(fields, "all_addresses", a.options().allAddresses(), b.options().allAddresses());
+        add(fields, "radius_attribute", a.radiusAttribute(), b.radiusAttribute());
         add(fields, "prefix_length", a.unitLength(), b.unitLength());
         add(fields, "gateway", a.gateway(), b.gateway());
         add(fields, "exclusions", a.exclusions(), b.exclusions());

@@ -5,6 +5,7 @@ import io.nexus.statemachine.command.CatalogueCommand.CreateGroup;
 import io.nexus.statemachine.command.CatalogueCommand.FindGroup;
 import io.nexus.statemachine.command.CatalogueCommand.FindIsp;
 import io.nexus.statemachine.command.CatalogueCommand.GiveUpRemoval;
+import io.nexus.statemachine.command.CatalogueCommand.MergeIsp;
 import io.nexus.statemachine.command.CatalogueCommand.PutIsp;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveGroup;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveIsp;
@@ -39,6 +40,7 @@ final class GroupCommandCodec {
     private static final int REMOVE_ISP = 52;
     private static final int FIND_ISP = 53;
     private static final int SHRINK_POOL = 60;
+    private static final int MERGE_ISP = 95;
     private static final int BEGIN_REMOVAL = 62;
     private static final int GIVE_UP_REMOVAL = 63;
 
@@ -62,6 +64,11 @@ final class GroupCommandCodec {
             writer.u8(FIND_GROUP).string(find.id());
         } else if (command instanceof PutIsp put) {
             IspEntryCodec.writeSpec(writer.u8(PUT_ISP).svint(put.revision()), put.spec());
+        } else if (command instanceof MergeIsp merge) {
+            IspEntryCodec.writeSpec(
+                    writer.u8(MERGE_ISP).svint(merge.put().revision()),
+                    merge.put().spec());
+            writer.bool(merge.keepSecondLine()).bool(merge.keepPartialLogin());
         } else if (command instanceof RemoveIsp remove) {
             writer.u8(REMOVE_ISP).string(remove.id()).svint(remove.revision());
         } else if (command instanceof FindIsp find) {
@@ -91,10 +98,8 @@ final class GroupCommandCodec {
                 new UpdateGroup(reader.vint31(), readRevision(reader), GroupEntryCodec.readNames(reader));
             case REMOVE_GROUP -> new RemoveGroup(reader.vint31());
             case FIND_GROUP -> new FindGroup(reader.string());
-            case PUT_ISP -> {
-                int revision = readRevision(reader);
-                yield new PutIsp(IspEntryCodec.readSpec(reader), revision);
-            }
+            case PUT_ISP -> readPutIsp(reader);
+            case MERGE_ISP -> new MergeIsp(readPutIsp(reader), reader.bool(), reader.bool());
             case REMOVE_ISP -> new RemoveIsp(reader.string(), readRevision(reader));
             case FIND_ISP -> new FindIsp(reader.string());
             case SHRINK_POOL -> new ShrinkPool(reader.vint31(), reader.vint31());
@@ -104,6 +109,11 @@ final class GroupCommandCodec {
             case RestoreCodec.TYPE -> RestoreCodec.read(reader);
             default -> throw reader.malformed("unknown type of command " + type);
         };
+    }
+
+    private static PutIsp readPutIsp(ByteReader reader) {
+        int revision = readRevision(reader);
+        return new PutIsp(IspEntryCodec.readSpec(reader), revision);
     }
 
     private static int readRevision(ByteReader reader) {

@@ -2,6 +2,7 @@ package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Prefix;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -10,6 +11,12 @@ import java.util.TreeMap;
 /** An ISP configuration of the catalogue. A change of its form is a change of {@link OutcomeCodec}'s too. */
 public final class IspEntryCodec {
     private static final int VERSION = 1;
+
+    /**
+     * Stands in place of the attribute count and announces a login policy; the real count follows the policy. The level-0
+     * format has no flags, and no input is long enough for this count. An ISP with the default policy has no marker.
+     */
+    private static final int POLICY_MARKER = Integer.MAX_VALUE;
 
     private IspEntryCodec() {}
 
@@ -35,6 +42,10 @@ public final class IspEntryCodec {
         writer.string(spec.id()).string(spec.name()).string(spec.realm());
         GroupEntryCodec.writeNames(writer, spec.pools());
         ListCodec.write(writer, spec.dns(), PrefixCodec::write);
+        LoginPolicy policy = spec.loginPolicy();
+        if (!policy.equals(LoginPolicy.DEFAULT)) {
+            writer.vint31(POLICY_MARKER).bool(policy.rejectSecondLine()).bool(policy.admitPartial());
+        }
         writer.vint31(spec.attributes().size());
         spec.attributes().forEach((name, value) -> writer.string(name).string(value));
     }
@@ -45,14 +56,23 @@ public final class IspEntryCodec {
         String realm = reader.string();
         List<String> pools = GroupEntryCodec.readNames(reader);
         List<Prefix> dns = ListCodec.read(reader, PrefixCodec.BYTES_MIN, PrefixCodec::read);
+        LoginPolicy policy = LoginPolicy.DEFAULT;
+        int count = reader.vint31();
+        if (count == POLICY_MARKER) {
+            policy = new LoginPolicy(reader.bool(), reader.bool());
+            if (policy.equals(LoginPolicy.DEFAULT)) {
+                throw reader.malformed("a login policy is announced, but it is the default");
+            }
+            count = reader.vint31();
+        }
         TreeMap<String, String> attributes = new TreeMap<>();
-        for (int count = reader.count(2); count > 0; count--) {
+        for (; count > 0; count--) {
             String attribute = reader.string();
             if (!attributes.isEmpty() && attribute.compareTo(attributes.lastKey()) <= 0) {
                 throw reader.malformed("attributes not in order of their names");
             }
             attributes.put(attribute, reader.string());
         }
-        return new IspSpec(id, name, realm, pools, dns, attributes);
+        return new IspSpec(id, name, realm, pools, dns, attributes, policy);
     }
 }

@@ -5,6 +5,7 @@ import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolExtent;
+import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
@@ -32,6 +33,9 @@ public final class PoolEntryCodec {
 
     /** Has shrunk, or is shrinking: its widest CIDR follows, and what it shrinks to. */
     private static final int SHRUNK = 0x08;
+
+    /** Options other than the defaults follow at the end: see {@link PoolOptionsCodec}. */
+    private static final int OPTIONS = 0x10;
 
     private PoolEntryCodec() {}
 
@@ -67,7 +71,8 @@ public final class PoolEntryCodec {
         Prefix gateway = spec.gateway();
         boolean isShrunk = !spec.extent().equals(PoolExtent.of(spec.cidr()));
         int all = flags | (gateway != null ? GATEWAY : 0) | (spec.isLone() ? LONE : 0) | (isShrunk ? SHRUNK : 0);
-        writer.vint31(spec.unitLength()).u8(all);
+        boolean hasOptions = !spec.options().equals(PoolOptions.DEFAULT);
+        writer.vint31(spec.unitLength()).u8(all | (hasOptions ? OPTIONS : 0));
         if (gateway != null) {
             PrefixCodec.write(writer, gateway);
         }
@@ -81,6 +86,9 @@ public final class PoolEntryCodec {
         if (isShrunk) {
             PrefixCodec.write(writer, spec.extent().widest());
             CommandCodec.writeOptional(writer, spec.extent().shrinksTo());
+        }
+        if (hasOptions) {
+            PoolOptionsCodec.write(writer, spec.options());
         }
     }
 
@@ -154,7 +162,7 @@ public final class PoolEntryCodec {
         Prefix cidr = PrefixCodec.read(reader);
         int unitLength = reader.vint31();
         int flags = reader.u8();
-        if ((flags & ~(GATEWAY | LONE | RETURNING | SHRUNK)) != 0) {
+        if ((flags & ~(GATEWAY | LONE | RETURNING | SHRUNK | OPTIONS)) != 0) {
             throw reader.malformed("a pool with unknown flags " + flags);
         }
         Prefix gateway = (flags & GATEWAY) != 0 ? PrefixCodec.read(reader) : null;
@@ -176,7 +184,8 @@ public final class PoolEntryCodec {
                 terms,
                 PrefixCodec.read(reader),
                 (flags & LONE) != 0 ? 1 : 0,
-                (flags & SHRUNK) != 0 ? readExtent(reader, cidr) : PoolExtent.of(cidr));
+                (flags & SHRUNK) != 0 ? readExtent(reader, cidr) : PoolExtent.of(cidr),
+                (flags & OPTIONS) != 0 ? PoolOptionsCodec.read(reader) : PoolOptions.DEFAULT);
         return new Flagged(spec, flags);
     }
 

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.command;
 
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.IspSpec;
 import java.util.List;
 
@@ -45,7 +46,23 @@ public sealed interface CatalogueCommand extends Command.Further {
      *
      * @param revision of the entry that the change was made from; 0: there must be none; -1: any
      */
-    record PutIsp(IspSpec spec, int revision) implements CatalogueCommand {}
+    record PutIsp(IspSpec spec, int revision) implements CatalogueCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return spec.requiredFeatureLevel();
+        }
+    }
+
+    /**
+     * Writes an ISP configuration as {@link PutIsp} does, but keeps the stored value of each login policy that the request
+     * omitted. A client that does not know the policies therefore cannot reset them.
+     */
+    record MergeIsp(PutIsp put, boolean keepSecondLine, boolean keepPartialLogin) implements CatalogueCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_1;
+        }
+    }
 
     /**
      * Deletes an ISP configuration. Accepted again if it is gone already.

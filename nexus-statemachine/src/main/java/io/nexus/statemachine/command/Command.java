@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Command {
     /**
      * The lowest {@link FeatureLevel} at which a node may propose this command. A released command keeps its encoding
-     * and its effect for good: new behaviour needs a new command type that overrides this method.
+     * and its effect for good: new behaviour needs a new command type, or a new field, for which this method returns more.
      */
     default int requiredFeatureLevel() {
         return FeatureLevel.BASE;
@@ -272,6 +272,11 @@ public sealed interface Command {
         public CreatePool(PoolSpec spec) {
             this(spec, List.of());
         }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return spec.requiredFeatureLevel();
+        }
     }
 
     /**
@@ -280,7 +285,12 @@ public sealed interface Command {
      *
      * @param revision of the entry that the change was made from
      */
-    record UpdatePool(int instance, int revision, PoolSpec spec) implements Command {}
+    record UpdatePool(int instance, int revision, PoolSpec spec) implements Command {
+        @Override
+        public int requiredFeatureLevel() {
+            return spec.requiredFeatureLevel();
+        }
+    }
 
     /** Reads a pool's entry at the head of the log: the answer of the owner, not of a copy. */
     record FindPool(String poolId) implements Command {}

@@ -63,13 +63,23 @@ public sealed interface RestoreCommand extends Command.Further {
         public PlacePool {
             nodes = List.copyOf(nodes);
         }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return pool.spec().requiredFeatureLevel();
+        }
     }
 
     /** Enters a group with its home and revision. Accepted again with an equal list of pools. */
     record RestoreGroup(GroupEntry group) implements OfCatalogue {}
 
     /** Enters an ISP configuration with its revision, if none was as high yet. Accepted again with an equal one. */
-    record RestoreIsp(IspEntry isp) implements OfCatalogue {}
+    record RestoreIsp(IspEntry isp) implements OfCatalogue {
+        @Override
+        public int requiredFeatureLevel() {
+            return isp.spec().requiredFeatureLevel();
+        }
+    }
 
     /**
      * Remembers that the records of a backup are back. Accepted as unchanged if they were before.

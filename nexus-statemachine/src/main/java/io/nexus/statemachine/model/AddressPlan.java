@@ -9,7 +9,8 @@ import java.util.OptionalLong;
  * A pool's arithmetic: which unit is which prefix, and which units are never handed out. Those are, in an IPv4 pool of
  * /30 or wider, the network and the broadcast address; in an IPv6 pool of single addresses that of all routers; what
  * gateways take for theirs ({@link PoolSpec#assumedGateway}); and the exclusions. A function of the specification alone,
- * hence part of what every member must compute equally.
+ * hence part of what every member must compute equally. A pool that is no {@linkplain PoolSpec#isSubnet subnet} withholds
+ * only a named gateway and the exclusions. A range pool also withholds the rest of its covering prefix.
  *
  * <p>The number of a unit is its distance, bit by bit (exclusive or), from the CIDR that the pool was created with. So a pool that
  * grows keeps the numbers that are in its rows, whichever half of the wider CIDR it was. A pool that shrinks, or has shrunk, keeps
@@ -26,12 +27,14 @@ public final class AddressPlan {
     private final Prefix origin;
     private final int unitLength;
     private final long unitCount;
-    private final UnitRange own;
-    private final UnitRange staying;
+    private final PoolSpec spec;
+    private final List<UnitRange> own;
+    private final List<UnitRange> staying;
     private final List<UnitRange> withheld;
     private final long allocatable;
 
     private AddressPlan(PoolSpec spec) {
+        this.spec = spec;
         cidr = spec.cidr();
         widest = spec.extent().widest();
         origin = spec.origin();
@@ -52,15 +55,16 @@ public final class AddressPlan {
         this.unitCount = 1L << unitBits;
         this.withheld = List.of();
         this.allocatable = unitCount;
-        this.own = block(cidr);
-        this.staying = block(part);
+        this.own = List.of();
+        this.staying = List.of();
     }
 
-    private AddressPlan(AddressPlan whole, List<UnitRange> withheld) {
+    private AddressPlan(AddressPlan whole, List<UnitRange> own, List<UnitRange> staying, List<UnitRange> withheld) {
+        this.spec = whole.spec;
         this.cidr = whole.cidr;
         this.widest = whole.widest;
-        this.own = whole.own;
-        this.staying = whole.staying;
+        this.own = List.copyOf(own);
+        this.staying = List.copyOf(staying);
         this.origin = whole.origin;
         this.unitLength = whole.unitLength;
         this.unitCount = whole.unitCount;
@@ -75,7 +79,9 @@ public final class AddressPlan {
      */
     public static AddressPlan of(PoolSpec spec) {
         AddressPlan whole = new AddressPlan(spec);
-        return new AddressPlan(whole, merged(whole.neverHandedOut(spec)));
+        List<UnitRange> own = merged(new ArrayList<>(whole.units(spec.addresses())));
+        List<UnitRange> staying = merged(new ArrayList<>(whole.units(spec.stayingAddresses())));
+        return new AddressPlan(whole, own, staying, merged(whole.neverHandedOut(staying)));
     }
 
     /** All units that the pool ever had, handed out or not: 1 to 2^32, a power of two. */
@@ -83,19 +89,53 @@ public final class AddressPlan {
         return unitCount;
     }
 
-    /** Those of the CIDR, or of the part of it that stays; all others are withheld. */
+    /** The bounds of {@link #stayingUnits}. A range pool that has grown can have gaps in them: see {@link #stays}. */
     public UnitRange staying() {
+        return bounds(staying);
+    }
+
+    /** The bounds of {@link #ownUnits}. A range pool that has grown can have gaps in them: see {@link #isGivenUp}. */
+    public UnitRange own() {
+        return bounds(own);
+    }
+
+    /** The units that the pool keeps, ascending: all that it owns, or the part that it shrinks to. */
+    public List<UnitRange> stayingUnits() {
         return staying;
     }
 
-    /** Those of the CIDR, also while a part of it leaves; all others were the pool's once. */
-    public UnitRange own() {
+    /** All other units, ascending. They are withheld. */
+    public List<UnitRange> unitsNotStaying() {
+        return complement(staying);
+    }
+
+    /** The units that the pool owns, ascending, including those that it is giving up. */
+    public List<UnitRange> ownUnits() {
         return own;
     }
 
-    /** True if the unit was the pool's once, and is not any more. */
+    /** True if the unit is one of {@link #stayingUnits}. */
+    public boolean stays(long unit) {
+        return contains(staying, unit);
+    }
+
+    /** True if the pool does not own the unit: it gave the unit up, or the unit is outside of its range. */
     public boolean isGivenUp(long unit) {
-        return !own.contains(unit);
+        return !contains(own, unit);
+    }
+
+    /** Maps any number evenly to one of {@link #stayingUnits}. */
+    public long stayingUnitAt(long number) {
+        long count = 0;
+        for (UnitRange range : staying) {
+            count += range.count();
+        }
+        long offset = Long.remainderUnsigned(number, count);
+        int index = 0;
+        while (offset >= staying.get(index).count()) {
+            offset -= staying.get(index++).count();
+        }
+        return staying.get(index).at(offset);
     }
 
     /** Units that can be handed out: all less the withheld ones. */
@@ -109,11 +149,20 @@ public final class AddressPlan {
     }
 
     public boolean isWithheld(long unit) {
+        return contains(withheld, unit);
+    }
+
+    private static UnitRange bounds(List<UnitRange> ascending) {
+        return new UnitRange(
+                ascending.get(0).first(), ascending.get(ascending.size() - 1).last());
+    }
+
+    private static boolean contains(List<UnitRange> ascending, long unit) {
         int low = 0;
-        int high = withheld.size() - 1;
+        int high = ascending.size() - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            UnitRange range = withheld.get(middle);
+            UnitRange range = ascending.get(middle);
             if (unit > range.last()) {
                 low = middle + 1;
             } else if (unit < range.first()) {
@@ -155,14 +204,14 @@ public final class AddressPlan {
 
     /** The unit that the address or longer prefix lies in; empty if it lies in none, or in several. */
     public OptionalLong unitContaining(Prefix prefix) {
-        return prefix.length() >= unitLength && cidr.contains(prefix)
+        return prefix.length() >= unitLength && spec.contains(prefix)
                 ? OptionalLong.of(ordinal(prefix))
                 : OptionalLong.empty();
     }
 
     /** The same, of all that the pool ever had. */
     public OptionalLong unitOnceContaining(Prefix prefix) {
-        return prefix.length() >= unitLength && widest.contains(prefix)
+        return prefix.length() >= unitLength && spec.everOwned().contains(AddressRange.of(prefix))
                 ? OptionalLong.of(ordinal(prefix))
                 : OptionalLong.empty();
     }
@@ -193,12 +242,6 @@ public final class AddressPlan {
         return ranges;
     }
 
-    private UnitRange block(Prefix part) {
-        long size = 1L << (unitLength - part.length());
-        long first = ordinal(part) & -size;
-        return new UnitRange(first, first + size - 1);
-    }
-
     private long ordinal(Prefix inside) {
         int shift = cidr.family().bits() - unitLength;
         long hi = inside.hi() ^ origin.hi();
@@ -211,24 +254,35 @@ public final class AddressPlan {
 
     /* --------------- withheld --------------- */
 
-    private List<UnitRange> neverHandedOut(PoolSpec spec) {
-        List<UnitRange> ranges = new ArrayList<>();
-        if (staying.first() > 0) {
-            ranges.add(new UnitRange(0, staying.first() - 1));
+    private List<UnitRange> complement(List<UnitRange> ascending) {
+        List<UnitRange> gaps = new ArrayList<>();
+        long next = 0;
+        for (UnitRange range : ascending) {
+            if (range.first() > next) {
+                gaps.add(new UnitRange(next, range.first() - 1));
+            }
+            next = range.last() + 1;
         }
-        if (staying.last() < unitCount - 1) {
-            ranges.add(new UnitRange(staying.last() + 1, unitCount - 1));
+        if (next < unitCount) {
+            gaps.add(new UnitRange(next, unitCount - 1));
         }
+        return gaps;
+    }
+
+    private List<UnitRange> neverHandedOut(List<UnitRange> stayingUnits) {
+        List<UnitRange> ranges = complement(stayingUnits);
         Prefix part = spec.staying();
-        if (part.hasNetworkAddress()) {
+        if (spec.isSubnet() && part.hasNetworkAddress()) {
             ranges.add(single(ordinal(part.firstAddress())));
             ranges.add(single(ordinal(part.lastAddress())));
         }
-        if (part.hasRouterAddress() && unitLength == part.family().bits()) {
+        if (spec.isSubnet()
+                && part.hasRouterAddress()
+                && unitLength == part.family().bits()) {
             ranges.add(single(ordinal(part.firstAddress())));
         }
         Prefix gateway = spec.assumedGateway();
-        if (gateway != null) {
+        if (gateway != null && (spec.isSubnet() || spec.contains(gateway))) {
             ranges.addAll(units(new AddressRange(gateway, gateway)));
         }
         spec.exclusions().forEach(exclusion -> ranges.addAll(units(exclusion)));

@@ -51,9 +51,41 @@ public record AddressRange(Prefix first, Prefix last) {
 
     /** What of it is inside of a prefix that it overlaps. */
     public AddressRange within(Prefix prefix) {
-        Prefix from = prefix.firstAddress();
-        Prefix to = prefix.lastAddress();
-        return new AddressRange(first.compareTo(from) < 0 ? from : first, last.compareTo(to) > 0 ? to : last);
+        return intersection(of(prefix));
+    }
+
+    /** True if they have an address in common. */
+    public boolean overlaps(AddressRange other) {
+        return first.compareTo(other.last) <= 0 && last.compareTo(other.first) >= 0;
+    }
+
+    /** True if every address of the other range is in this one. */
+    public boolean contains(AddressRange other) {
+        return first.compareTo(other.first) <= 0 && last.compareTo(other.last) >= 0;
+    }
+
+    /** The addresses that this range shares with one that it overlaps. */
+    public AddressRange intersection(AddressRange other) {
+        return new AddressRange(
+                first.compareTo(other.first) < 0 ? other.first : first,
+                last.compareTo(other.last) > 0 ? other.last : last);
+    }
+
+    /** The smallest range that contains this one and another one of the same family. */
+    public AddressRange span(AddressRange other) {
+        return new AddressRange(
+                first.compareTo(other.first) < 0 ? first : other.first,
+                last.compareTo(other.last) > 0 ? last : other.last);
+    }
+
+    /** The longest prefix that contains the whole range. */
+    public Prefix coveringPrefix() {
+        return first.commonPrefix(last);
+    }
+
+    /** The form {@code first-last}, also where a shorter one exists. */
+    public String firstToLast() {
+        return first.address() + "-" + last.address();
     }
 
     /** The shortest of the forms that {@link #parse} reads. */
@@ -62,7 +94,7 @@ public record AddressRange(Prefix first, Prefix last) {
         if (first.equals(last)) {
             return first.address();
         }
-        Prefix common = first.commonPrefix(last);
-        return of(common).equals(this) ? common.toString() : first.address() + "-" + last.address();
+        Prefix common = coveringPrefix();
+        return of(common).equals(this) ? common.toString() : firstToLast();
     }
 }

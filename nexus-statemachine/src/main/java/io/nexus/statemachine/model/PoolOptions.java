@@ -7,7 +7,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param radiusAttribute carries the pool's addresses in RADIUS; null: the default for the pool's length
  * @param allAddresses the pool withholds no network, broadcast or implied gateway address, as PPP needs none
+ * @param range null: the pool owns its whole CIDR; set it through {@link PoolSpec#withRange}
  */
-public record PoolOptions(@Nullable RadiusAttribute radiusAttribute, boolean allAddresses) {
+public record PoolOptions(
+        @Nullable RadiusAttribute radiusAttribute,
+        boolean allAddresses,
+        @Nullable PoolRange range) {
     public static final PoolOptions DEFAULT = new PoolOptions(null, false);
+
+    /** For a pool that owns its whole CIDR. */
+    public PoolOptions(@Nullable RadiusAttribute radiusAttribute, boolean allAddresses) {
+        this(radiusAttribute, allAddresses, null);
+    }
+
+    PoolOptions withRange(@Nullable PoolRange newRange) {
+        return new PoolOptions(radiusAttribute, allAddresses, newRange);
+    }
 }

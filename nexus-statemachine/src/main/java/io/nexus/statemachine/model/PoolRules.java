@@ -22,6 +22,8 @@ public final class PoolRules {
     public static final int METADATA_KEY_BYTES_MAX = 64;
     public static final int METADATA_VALUE_BYTES_MAX = 256;
 
+    private static final String ALL_ADDRESSES = "all_addresses (--all-addresses)";
+
     private final PoolSpec spec;
     private final List<FieldProblem> problems = new ArrayList<>();
 
@@ -46,13 +48,23 @@ public final class PoolRules {
         found("default_ttl_seconds", ttlProblem());
         checkMetadata();
         checkTerms(spec.terms());
+        found("radius_attribute", radiusAttributeProblem());
         boolean planIsPossible = problems.stream().noneMatch(problem -> isOfPlan(problem.field()));
         if (planIsPossible && AddressPlan.of(spec).allocatable() == 0) {
-            found(
-                    "cidr",
-                    spec.cidr() + " has nothing to hand out: network, broadcast, gateway (without one, the first"
-                            + " host) and exclusions take all of it");
+            found(spec.addressesField(), spec.addressesText() + " has nothing to hand out: " + withheldText());
         }
+    }
+
+    private String withheldText() {
+        return spec.isSubnet()
+                ? "network, broadcast, gateway (without one, the first host) and exclusions take all of it. For PPP, set "
+                        + ALL_ADDRESSES
+                : "gateway and exclusions take all of it";
+    }
+
+    private @Nullable String radiusAttributeProblem() {
+        RadiusAttribute attribute = spec.radiusAttribute();
+        return attribute == null ? null : attribute.mismatch(spec.cidr().family(), spec.unitLength());
     }
 
     private static boolean isOfPlan(String field) {
@@ -71,6 +83,17 @@ public final class PoolRules {
         }
         if (unit < whole || unit > 128) {
             return unit + " is not between " + whole + ", the length of " + spec.cidr() + ", and 128";
+        }
+        if (unit - whole > 32 && spec.range() != null) {
+            return String.format(
+                    Locale.ROOT,
+                    "%s covers the range and has 2^%d prefixes of /%d, at most 2^32 are possible: choose a length up to"
+                            + " %d, or split the range so that each part lies inside one /%d",
+                    spec.cidr(),
+                    unit - whole,
+                    unit,
+                    whole + 32,
+                    unit - 32);
         }
         if (unit - whole > 32) {
             return String.format(
@@ -93,7 +116,14 @@ public final class PoolRules {
         if (!gateway.isAddress()) {
             return gateway + " is not an address";
         }
-        return spec.cidr().contains(gateway) ? null : gateway.address() + " is not inside " + spec.cidr();
+        if (spec.contains(gateway)) {
+            return null;
+        }
+        String outside = gateway.address() + " is not inside " + spec.addressesText();
+        if (gateway.family() != spec.cidr().family()) {
+            return spec.isSubnet() ? outside : gateway.address() + " is not of the pool's address family";
+        }
+        return spec.isSubnet() ? outside + ": only a range or a pool with " + ALL_ADDRESSES + " has it outside" : null;
     }
 
     private void checkExclusions() {
@@ -101,7 +131,9 @@ public final class PoolRules {
             return;
         }
         for (AddressRange exclusion : spec.exclusions()) {
-            found("exclusions", exclusion.isInside(spec.cidr()) ? null : exclusion + " is not inside " + spec.cidr());
+            found(
+                    "exclusions",
+                    spec.addresses().contains(exclusion) ? null : exclusion + " is not inside " + spec.addressesText());
         }
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id unique in the cluster
  * @param space address space (VRF); pools overlap only across spaces
- * @param cidr all of it, without host bits
+ * @param cidr all of it, without host bits; for a range pool only the covering prefix, so use {@link #contains}
  * @param unitLength length of what is handed out: 32 for IPv4, the delegated length for IPv6
  * @param gateway never handed out; null where the operator gave none
  * @param exclusions ranges never handed out
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param origin the CIDR that the pool was created with: units are counted from it
  * @param replicas 0: as many as the cluster's segments have; 1: it lives in the segment of one node alone
  * @param extent what it had before, and whether it gives a part of its CIDR up
- * @param options its RADIUS attribute, and whether it hands out every address
+ * @param options its range, its RADIUS attribute, and whether it hands out every address
  */
 public record PoolSpec(
         String id,
@@ -149,7 +149,10 @@ public record PoolSpec(
 
     /** As an operator would ask for it: without a memory of how it grew or shrank. */
     public PoolSpec asAsked() {
-        return with(cidr, exclusions, cidr, replicas, PoolExtent.of(cidr));
+        PoolRange range = range();
+        return range != null
+                ? withRange(PoolRange.of(range.addresses(), range.subnet()))
+                : with(cidr, exclusions, cidr, replicas, PoolExtent.of(cidr));
     }
 
     public PoolSpec withReplicas(int newReplicas) {
@@ -159,7 +162,14 @@ public record PoolSpec(
     /** This as what another pool becomes: its rows keep their units. */
     public PoolSpec after(PoolSpec before) {
         Prefix widest = cidr.contains(before.extent.widest()) ? cidr : before.extent.widest();
-        return with(cidr, exclusions, before.origin, replicas, new PoolExtent(widest, extent.shrinksTo()));
+        PoolSpec next = with(cidr, exclusions, before.origin, replicas, new PoolExtent(widest, extent.shrinksTo()));
+        PoolRange range = range();
+        if (range == null || cidr.family() != before.cidr.family()) {
+            return next;
+        }
+        AddressRange everOwned = before.everOwned().span(range.addresses());
+        return next.withOptions(
+                options.withRange(new PoolRange(range.addresses(), range.subnet(), everOwned, range.shrinksTo())));
     }
 
     /** @param part of the CIDR, which stays when nobody has anything in the rest; null: all of it stays */
@@ -175,11 +185,11 @@ public record PoolSpec(
 
     /**
      * What gateways take for their own address: the one that is named, else the first host of what stays of an IPv4 pool (of a /31
-     * and a /32 the base address). Null: an IPv6 pool without one.
+     * and a /32 the base address). Null: none is named, and the pool is IPv6, a range, or hands out all addresses.
      */
     public @Nullable Prefix assumedGateway() {
         Prefix part = staying();
-        if (gateway != null || part.family() != Family.IPV4) {
+        if (gateway != null || part.family() != Family.IPV4 || !isSubnet()) {
             return gateway;
         }
         Prefix base = part.firstAddress();
@@ -196,11 +206,16 @@ public record PoolSpec(
     /** The pool once it has shrunk; exclusions are cut to what stays. */
     public PoolSpec shrunk() {
         Prefix part = staying();
+        AddressRange remaining = stayingAddresses();
         List<AddressRange> kept = exclusions.stream()
-                .filter(range -> range.overlaps(part))
-                .map(range -> range.within(part))
+                .filter(remaining::overlaps)
+                .map(remaining::intersection)
                 .toList();
-        return with(part, kept, origin, replicas, new PoolExtent(extent.widest(), null));
+        PoolSpec next = with(part, kept, origin, replicas, new PoolExtent(extent.widest(), null));
+        PoolRange range = range();
+        return range == null
+                ? next
+                : next.withOptions(options.withRange(new PoolRange(remaining, range.subnet(), range.widest(), null)));
     }
 
     private PoolSpec with(
@@ -243,6 +258,75 @@ public record PoolSpec(
     /** The attribute that the operator named; null if none. {@link RadiusAttribute#of} applies the default. */
     public @Nullable RadiusAttribute radiusAttribute() {
         return options.radiusAttribute();
+    }
+
+    /** The lowest {@link FeatureLevel} at which a node may store this pool. */
+    public int requiredFeatureLevel() {
+        return options.equals(PoolOptions.DEFAULT) ? FeatureLevel.BASE : FeatureLevel.LEVEL_1;
+    }
+
+    /** This pool as a range pool whose units are numbered from the covering prefix of the range. */
+    public PoolSpec withRange(PoolRange range) {
+        Prefix covering = range.addresses().coveringPrefix();
+        AddressRange part = range.shrinksTo();
+        PoolExtent newExtent =
+                new PoolExtent(range.widest().coveringPrefix(), part == null ? null : part.coveringPrefix());
+        return with(covering, exclusions, covering, replicas, newExtent).withOptions(options.withRange(range));
+    }
+
+    /** Null if the pool owns its whole CIDR. */
+    public @Nullable PoolRange range() {
+        return options.range();
+    }
+
+    /** True if the pool is a whole subnet: it holds its own gateway and withholds the subnet's special addresses. */
+    public boolean isSubnet() {
+        return range() == null && !options.allAddresses();
+    }
+
+    /** The CIDR that the API reports. */
+    public Prefix subnet() {
+        PoolRange range = range();
+        return range == null ? cidr : range.subnet();
+    }
+
+    /** The addresses that the pool owns. No other pool of the space owns any of them. */
+    public AddressRange addresses() {
+        PoolRange range = range();
+        return range == null ? AddressRange.of(cidr) : range.addresses();
+    }
+
+    /** The addresses that the pool keeps: all of them, or the part that it shrinks to. */
+    public AddressRange stayingAddresses() {
+        PoolRange range = range();
+        return range == null ? AddressRange.of(staying()) : range.staying();
+    }
+
+    /** A range that contains every address that the pool ever owned. */
+    public AddressRange everOwned() {
+        PoolRange range = range();
+        return range == null ? AddressRange.of(extent.widest()) : range.widest();
+    }
+
+    /** True if the pool owns every address of the prefix. */
+    public boolean contains(Prefix prefix) {
+        PoolRange range = range();
+        return range == null ? cidr.contains(prefix) : range.addresses().contains(AddressRange.of(prefix));
+    }
+
+    /** {@link #addresses} as the operator writes them: a CIDR, or {@code first-last}. */
+    public String addressesText() {
+        return range() == null ? cidr.toString() : addresses().firstToLast();
+    }
+
+    /** {@link #stayingAddresses} as the operator writes them. */
+    public String stayingText() {
+        return range() == null ? staying().toString() : stayingAddresses().firstToLast();
+    }
+
+    /** The API field that defines the pool's addresses, for error messages. */
+    public String addressesField() {
+        return range() == null ? "cidr" : "range";
     }
 
     /** True if one node alone decides and keeps it: it goes on in any partition, and what it answered is on one disk. */

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The RADIUS attribute that carries a pool's addresses or prefixes. Ordinals are stored: append new constants. */
+/** The RADIUS attribute that carries a pool's addresses or prefixes. */
 public enum RadiusAttribute {
     /** An IPv4 address (RFC 2865). */
     FRAMED_IP_ADDRESS("Framed-IP-Address"),

@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Seeded;
 import java.nio.ByteBuffer;
@@ -64,6 +65,8 @@ final class GroupCodecProperties {
                 new CatalogueCommand.RemoveGroup(random.nextInt(9)),
                 new CatalogueCommand.FindGroup("g"),
                 new CatalogueCommand.PutIsp(isp(model, random), random.nextInt(9) - 1),
+                new CatalogueCommand.MergeIsp(
+                        new CatalogueCommand.PutIsp(isp(model, random), -1), flag, random.nextBoolean()),
                 new CatalogueCommand.RemoveIsp("i", random.nextInt(9) - 1),
                 new CatalogueCommand.FindIsp("i"),
                 new SeatCommand.TakeSeat(
@@ -119,6 +122,7 @@ final class GroupCodecProperties {
                 "realm.example",
                 names(random),
                 List.of(model.prefix()),
-                Map.of("Class", model.text(), "Filter-Id", "x"));
+                Map.of("Class", model.text(), "Filter-Id", "x"),
+                new LoginPolicy(random.nextBoolean(), random.nextBoolean()));
     }
 }

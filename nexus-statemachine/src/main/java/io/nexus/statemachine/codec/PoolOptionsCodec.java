@@ -1,0 +1,61 @@
+package io.nexus.statemachine.codec;
+
+import io.nexus.statemachine.model.PoolOptions;
+import io.nexus.statemachine.model.PoolRange;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.List;
+
+/** Encodes the options at the end of a pool. A pool with the default options has no such part. */
+final class PoolOptionsCodec {
+    private static final int RADIUS_ATTRIBUTE = 0x01;
+    private static final int ALL_ADDRESSES = 0x02;
+    private static final int RANGE = 0x04;
+
+    /** An attribute is stored as its index in this list. */
+    private static final List<RadiusAttribute> ATTRIBUTES = List.of(
+            RadiusAttribute.FRAMED_IP_ADDRESS,
+            RadiusAttribute.FRAMED_IPV6_ADDRESS,
+            RadiusAttribute.FRAMED_IPV6_PREFIX,
+            RadiusAttribute.DELEGATED_IPV6_PREFIX);
+
+    private PoolOptionsCodec() {}
+
+    static void write(ByteWriter writer, PoolOptions options) {
+        RadiusAttribute attribute = options.radiusAttribute();
+        PoolRange range = options.range();
+        writer.u8((attribute != null ? RADIUS_ATTRIBUTE : 0)
+                | (options.allAddresses() ? ALL_ADDRESSES : 0)
+                | (range != null ? RANGE : 0));
+        if (attribute != null) {
+            writer.vint31(ATTRIBUTES.indexOf(attribute));
+        }
+        if (range != null) {
+            PrefixCodec.writeRange(writer, range.addresses());
+            PrefixCodec.write(writer, range.subnet());
+            PrefixCodec.writeRange(writer, range.widest());
+            writer.bool(range.shrinksTo() != null);
+            if (range.shrinksTo() != null) {
+                PrefixCodec.writeRange(writer, range.shrinksTo());
+            }
+        }
+    }
+
+    static PoolOptions read(ByteReader reader) {
+        int flags = reader.u8();
+        if (flags == 0 || (flags & ~(RADIUS_ATTRIBUTE | ALL_ADDRESSES | RANGE)) != 0) {
+            throw reader.malformed("pool options with invalid flags " + flags);
+        }
+        return new PoolOptions(
+                (flags & RADIUS_ATTRIBUTE) != 0 ? ATTRIBUTES.get(reader.vint(ATTRIBUTES.size() - 1)) : null,
+                (flags & ALL_ADDRESSES) != 0,
+                (flags & RANGE) != 0 ? readRange(reader) : null);
+    }
+
+    private static PoolRange readRange(ByteReader reader) {
+        return new PoolRange(
+                PrefixCodec.readRange(reader),
+                PrefixCodec.read(reader),
+                PrefixCodec.readRange(reader),
+                reader.bool() ? PrefixCodec.readRange(reader) : null);
+    }
+}
