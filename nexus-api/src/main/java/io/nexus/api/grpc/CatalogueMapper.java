@@ -55,7 +55,9 @@ public final class CatalogueMapper {
                 isp.getRealm(),
                 isp.getPoolsList(),
                 isp.getDnsList(),
-                isp.getRadiusAttributesMap());
+                isp.getRadiusAttributesMap(),
+                isp.getSecondLine(),
+                isp.getPartialLogin());
     }
 
     /** Also what HTTP answers. */
@@ -67,6 +69,8 @@ public final class CatalogueMapper {
                 .addAllPools(entry.spec().pools())
                 .addAllDns(entry.spec().dns().stream().map(Prefix::address).toList())
                 .putAllRadiusAttributes(entry.spec().attributes())
+                .setSecondLine(entry.spec().loginPolicy().secondLine())
+                .setPartialLogin(entry.spec().loginPolicy().partialLogin())
                 .setRevision(entry.revision())
                 .build();
     }

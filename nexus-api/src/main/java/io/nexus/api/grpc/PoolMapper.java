@@ -19,6 +19,8 @@ import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.HoldPolicy;
+import io.nexus.statemachine.model.PoolOptions;
+import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolTerms;
 import java.util.List;
 import java.util.TreeSet;
@@ -102,10 +104,22 @@ public final class PoolMapper {
                 .setThresholdHysteresis(terms.thresholds().hysteresis());
     }
 
+    static void put(PoolOptions options, PoolSpec.Builder spec) {
+        spec.setAllAddresses(options.allAddresses());
+        if (options.range() != null) {
+            spec.setRange(options.range().addresses().firstToLast());
+        }
+        if (options.radiusAttribute() != null) {
+            spec.setRadiusAttribute(options.radiusAttribute().text());
+        }
+    }
+
     static Shrinking shrinking(PoolService.PoolView view) {
         long last = view.lastEndMillis();
+        PoolRange range = view.entry().spec().range();
         return Shrinking.newBuilder()
-                .setCidr(view.entry().spec().staying().toString())
+                .setCidr((range == null ? view.entry().spec().staying() : range.subnet()).toString())
+                .setRange(range == null ? "" : range.staying().firstToLast())
                 .setAllocated(view.use().leaving())
                 .setLastEndsAt(last < 0 ? -1 : (last + 999) / 1_000)
                 .build();

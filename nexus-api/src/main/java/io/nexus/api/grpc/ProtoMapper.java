@@ -108,7 +108,8 @@ public final class ProtoMapper {
                 spec.getDefaultTtlSeconds(),
                 spec.getMetadataMap(),
                 PoolMapper.terms(spec),
-                Integer.toUnsignedLong(spec.getReplicas()));
+                Integer.toUnsignedLong(spec.getReplicas()),
+                new Requests.PoolOptions(spec.getRange(), spec.getAllAddresses(), spec.getRadiusAttribute()));
     }
 
     static Requests.Freshness freshness(Consistency consistency) {
@@ -191,7 +192,7 @@ public final class ProtoMapper {
     static PoolSpec spec(io.nexus.statemachine.model.PoolSpec spec) {
         PoolSpec.Builder builder = PoolSpec.newBuilder()
                 .setId(spec.id())
-                .setCidr(spec.cidr().toString())
+                .setCidr(spec.subnet().toString())
                 .setPrefixLength(spec.unitLength())
                 .setSpace(spec.space())
                 .setDefaultTtlSeconds(spec.defaultTtlSeconds())
@@ -200,6 +201,7 @@ public final class ProtoMapper {
         spec.exclusions().forEach(range -> builder.addExclusions(range.toString()));
         spec.dns().forEach(server -> builder.addDns(server.address()));
         PoolMapper.put(spec.terms(), builder);
+        PoolMapper.put(spec.options(), builder);
         Prefix gateway = spec.gateway();
         return (gateway == null ? builder : builder.setGateway(gateway.address())).build();
     }

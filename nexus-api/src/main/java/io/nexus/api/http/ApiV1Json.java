@@ -10,6 +10,8 @@ import io.nexus.api.service.PoolService.PoolView;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolOptions;
+import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
@@ -134,10 +136,14 @@ final class ApiV1Json {
     }
 
     private static ObjectNode shrinking(PoolView view) {
+        PoolRange range = view.entry().spec().range();
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
-                .put("cidr", view.entry().spec().staying().toString())
+                .put("cidr", (range == null ? view.entry().spec().staying() : range.subnet()).toString())
                 .put("allocated", view.use().leaving());
+        if (range != null) {
+            json.put("range", range.staying().firstToLast());
+        }
         long last = view.lastEndMillis();
         if (last == LeavingLeases.NEVER) {
             return json.put("permanent", true);
@@ -164,8 +170,9 @@ final class ApiV1Json {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("id", spec.id())
-                .put("cidr", spec.cidr().toString())
+                .put("cidr", spec.subnet().toString())
                 .put("prefix", spec.unitLength());
+        putOptions(json, spec.options());
         gatewayAndDns(json, spec);
         if (!spec.exclusions().isEmpty()) {
             ArrayNode exclusions = json.putArray("exclusions");
@@ -184,6 +191,18 @@ final class ApiV1Json {
         }
         putTerms(json, spec.terms());
         return json.put("instance", entry.instance()).put("segment", entry.segment());
+    }
+
+    private static void putOptions(ObjectNode json, PoolOptions options) {
+        if (options.range() != null) {
+            json.put("range", options.range().addresses().firstToLast());
+        }
+        if (options.allAddresses()) {
+            json.put("all_addresses", true);
+        }
+        if (options.radiusAttribute() != null) {
+            json.put("radius_attribute", options.radiusAttribute().text());
+        }
     }
 
     private static void putTerms(ObjectNode json, PoolTerms terms) {

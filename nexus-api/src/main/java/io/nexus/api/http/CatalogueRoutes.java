@@ -145,7 +145,9 @@ final class CatalogueRoutes {
                 body.text("realm"),
                 body.texts("pools"),
                 body.texts("dns"),
-                body.textByName("radius_attributes"));
+                body.textByName("radius_attributes"),
+                body.text("second_line"),
+                body.text("partial_login"));
         Idempotency idempotency = exchange.idempotency(body);
         body.refuseOthers(ISP_SHOWN);
         exchange.answer(isps.put(request, revision(exchange), idempotency, exchange.deadlineNanos()), written -> {

@@ -132,7 +132,9 @@ final class JsonRequests {
                 body.whole("ttl"),
                 body.textByName("metadata"),
                 terms(body),
-                body.whole("replicas"));
+                body.whole("replicas"),
+                new Requests.PoolOptions(
+                        body.text("range"), body.flag("all_addresses"), body.text("radius_attribute")));
     }
 
     static Requests.PoolChange change(String id, JsonFields body) {

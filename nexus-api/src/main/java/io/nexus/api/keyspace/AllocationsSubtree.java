@@ -36,8 +36,9 @@ public final class AllocationsSubtree implements Subtree {
     private static final String BY_SPACE = "by-space";
     private static final Set<Integer> META = Set.of(0);
     private static final long LAST_HASH = -1; // the hashes have no sign
-    private static final Comparator<PoolEntry> BY_PLACE =
-            Comparator.comparing((PoolEntry pool) -> pool.spec().cidr()).thenComparingInt(PoolEntry::instance);
+    private static final Comparator<PoolEntry> BY_PLACE = Comparator.comparing(
+                    (PoolEntry pool) -> pool.spec().addresses().first())
+            .thenComparingInt(PoolEntry::instance);
 
     private final NodeStore store;
     private final PoolDirectory pools;

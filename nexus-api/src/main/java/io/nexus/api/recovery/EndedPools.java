@@ -80,7 +80,8 @@ final class EndedPools {
             PoolSpec other =
                     PoolEntryCodec.decode(ByteBuffer.wrap(value.clone())).spec();
             succeeded[0] |= other.id().equals(gone.id())
-                    || (other.space().equals(gone.space()) && other.staying().overlaps(gone.staying()));
+                    || (other.space().equals(gone.space())
+                            && other.stayingAddresses().overlaps(gone.stayingAddresses()));
         });
         return succeeded[0];
     }

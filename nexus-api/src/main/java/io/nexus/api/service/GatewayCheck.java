@@ -51,9 +51,7 @@ final class GatewayCheck {
             PoolEntry pool, PoolSpec changed, long deadlineNanos, Supplier<CompletableFuture<T>> change) {
         PoolSpec now = pool.spec();
         Prefix gateway = changed.assumedGateway();
-        if (gateway == null
-                || gateway.equals(now.assumedGateway())
-                || !now.cidr().contains(gateway)) {
+        if (gateway == null || gateway.equals(now.assumedGateway()) || !now.contains(gateway)) {
             return change.get();
         }
         AddressPlan plan = AddressPlan.of(now);

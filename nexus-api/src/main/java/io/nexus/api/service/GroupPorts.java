@@ -75,9 +75,8 @@ record GroupPorts(
                 return NearestLength.first(pools, length);
             }
             Prefix address = RequestRules.address(ip);
-            List<PoolEntry> having = pools.stream()
-                    .filter(pool -> pool.spec().cidr().contains(address))
-                    .toList();
+            List<PoolEntry> having =
+                    pools.stream().filter(pool -> pool.spec().contains(address)).toList();
             if (having.isEmpty()) {
                 throw Problem.field("ip", "%s is in no pool of group %s", ip, entry.id())
                         .exception();

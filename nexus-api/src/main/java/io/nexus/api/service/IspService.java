@@ -10,14 +10,18 @@ import io.nexus.api.service.Lookups.Role;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.CatalogueCommand.FindIsp;
+import io.nexus.statemachine.command.CatalogueCommand.MergeIsp;
 import io.nexus.statemachine.command.CatalogueCommand.PutIsp;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveIsp;
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.FieldProblem;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspRules;
 import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
@@ -50,14 +54,32 @@ public final class IspService {
         this.catalogue = new CatalogueCalls(router, ids);
     }
 
-    /** As a caller wrote it. */
+    /**
+     * As a caller wrote it.
+     *
+     * @param secondLine {@code allow} or {@code reject}; empty keeps the stored policy
+     * @param partialLogin {@code reject} or {@code admit}; empty keeps the stored policy
+     */
     public record Request(
             String id,
             String name,
             String realm,
             List<String> pools,
             List<String> dns,
-            Map<String, String> radiusAttributes) {}
+            Map<String, String> radiusAttributes,
+            String secondLine,
+            String partialLogin) {
+        /** Keeps the stored login policy. */
+        public Request(
+                String id,
+                String name,
+                String realm,
+                List<String> pools,
+                List<String> dns,
+                Map<String, String> radiusAttributes) {
+            this(id, name, realm, pools, dns, radiusAttributes, "", "");
+        }
+    }
 
     /**
      * What a write did.
@@ -82,7 +104,7 @@ public final class IspService {
         return guarded(() -> {
             IspSpec spec = spec(request);
             boolean isKnown = directory.isp(spec.id()) != null;
-            PutIsp command = new PutIsp(spec, ifRevision == null ? ANY : ifRevision);
+            Command command = write(request, new PutIsp(spec, ifRevision == null ? ANY : ifRevision));
             String body = Arrays.toString(CommandCodec.encode(command));
             return catalogue
                     .call("put isp", spec.id(), idempotency, deadlineNanos, body)
@@ -92,6 +114,20 @@ public final class IspService {
                         return new Written(accepted.isp(), accepted.changed() && !isKnown, decided.token());
                     });
         });
+    }
+
+    /** Below level 1 every ISP has the default policy, so an omitted policy needs no merge. */
+    private Command write(Request request, PutIsp put) {
+        int level = router.featureLevel();
+        if (put.requiredFeatureLevel() > level) {
+            throw Problem.upgradeRequired("An ISP login policy", put.requiredFeatureLevel(), level)
+                    .exception();
+        }
+        boolean keepSecondLine = request.secondLine.isEmpty();
+        boolean keepPartialLogin = request.partialLogin.isEmpty();
+        return level >= FeatureLevel.LEVEL_1 && (keepSecondLine || keepPartialLogin)
+                ? new MergeIsp(put, keepSecondLine, keepPartialLogin)
+                : put;
     }
 
     /**
@@ -170,13 +206,24 @@ public final class IspService {
                 request.realm.toLowerCase(Locale.ROOT),
                 request.pools,
                 dns,
-                request.radiusAttributes);
+                request.radiusAttributes,
+                new LoginPolicy(
+                        isAlternative("second_line", request.secondLine, "allow", "reject"),
+                        isAlternative("partial_login", request.partialLogin, "reject", "admit")));
         List<FieldProblem> problems = IspRules.problems(spec);
         if (!problems.isEmpty()) {
             throw Problem.field(problems.get(0).field(), "%s", problems.get(0).message())
                     .exception();
         }
         return spec;
+    }
+
+    private static boolean isAlternative(String field, String given, String byDefault, String alternative) {
+        if (!given.isEmpty() && !given.equalsIgnoreCase(byDefault) && !given.equalsIgnoreCase(alternative)) {
+            throw Problem.field(field, "must be %s or %s", byDefault, alternative)
+                    .exception();
+        }
+        return given.equalsIgnoreCase(alternative);
     }
 
     private static void refuse(Decided decided) {

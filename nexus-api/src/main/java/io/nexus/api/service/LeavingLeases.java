@@ -53,13 +53,16 @@ public final class LeavingLeases {
     }
 
     private static long read(SegmentStore rows, PoolEntry pool) {
-        UnitRange staying = AddressPlan.of(pool.spec()).staying();
         Position position = rows.position();
         long clockMillis = position == null ? 0 : position.clockMillis();
-        long before = read(rows, pool.instance(), 0, staying.first(), clockMillis);
-        return before == NEVER
-                ? NEVER
-                : later(before, read(rows, pool.instance(), staying.last() + 1, RowKeys.UNIT_MAX + 1, clockMillis));
+        long last = UNKNOWN;
+        for (UnitRange leaving : AddressPlan.of(pool.spec()).unitsNotStaying()) {
+            last = later(last, read(rows, pool.instance(), leaving.first(), leaving.last() + 1, clockMillis));
+            if (last == NEVER) {
+                break;
+            }
+        }
+        return last;
     }
 
     /** Of units from the first on and before the end. */

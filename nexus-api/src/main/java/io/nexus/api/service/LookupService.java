@@ -212,7 +212,7 @@ public final class LookupService {
             PoolSpec spec = pool.spec();
             if (asked.length() < spec.unitLength()
                     && spec.space().equals(spaceName)
-                    && spec.cidr().overlaps(asked)) {
+                    && spec.addresses().overlaps(asked)) {
                 throw RequestRules.tooWide(asked, spec);
             }
         }

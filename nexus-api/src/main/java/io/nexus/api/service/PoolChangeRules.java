@@ -2,11 +2,10 @@ package io.nexus.api.service;
 
 import io.nexus.api.error.Problem;
 import io.nexus.statemachine.model.AddressRange;
-import io.nexus.statemachine.model.AddressText;
-import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Set;
@@ -20,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class PoolChangeRules {
     private static final Set<String> FIELDS = new TreeSet<>(Set.of(
             "cidr",
+            "range",
+            "all_addresses",
+            "radius_attribute",
             "gateway",
             "exclusions",
             "dns",
@@ -42,11 +44,16 @@ final class PoolChangeRules {
     /**
      * The pool with the new values, checked as a new one would be. Gateways that run keep the address that they had when they
      * started, until an operator tells them another: it becomes an exclusion, unless the caller says what those are.
+     * With {@code all_addresses} the operator states that no gateway takes the first host.
      */
     static PoolSpec changed(PoolSpec now, Requests.PoolChange change) {
         PoolSpec wanted = asAsked(now, change);
         Prefix before = now.assumedGateway();
-        if (before == null || change.fields().contains("exclusions") || !isLeft(before, wanted)) {
+        boolean dropsImpliedGateway = now.gateway() == null && wanted.options().allAddresses();
+        if (before == null
+                || dropsImpliedGateway
+                || change.fields().contains("exclusions")
+                || !isLeft(before, wanted)) {
             return wanted;
         }
         PoolSpec careful = wanted.excluding(before);
@@ -57,7 +64,7 @@ final class PoolChangeRules {
     /** It was a gateway's, and the pool would give it away now. */
     private static boolean isLeft(Prefix address, PoolSpec wanted) {
         return !address.equals(wanted.assumedGateway())
-                && wanted.staying().contains(address)
+                && wanted.stayingAddresses().overlaps(address)
                 && wanted.exclusions().stream().noneMatch(range -> range.overlaps(address));
     }
 
@@ -68,32 +75,16 @@ final class PoolChangeRules {
                         .exception();
             }
         }
-        boolean isResized = change.fields().contains("cidr");
-        Prefix part = isResized
-                ? partOf(now.cidr(), change.body().cidr())
-                : now.extent().shrinksTo();
-        String cidr =
-                isResized && part == null ? change.body().cidr() : now.cidr().toString();
-        PoolSpec all = PoolRequestRules.spec(merged(now, change.body(), change.fields(), cidr));
-        if (part == null) {
-            return all;
-        }
-        PoolSpec shrinking = all.shrinkingTo(part);
-        PoolRequestRules.check(shrinking.shrunk());
-        return shrinking;
+        return PoolRequestRules.spec(
+                merged(now, change.body(), change.fields()), PoolAddressRules.ofChangedPool(now, change));
     }
 
-    /** Null: it is no prefix inside of the pool, but all of it, more, or something else. */
-    private static @Nullable Prefix partOf(Prefix now, String cidr) {
-        Parsed<Prefix> wanted = AddressText.parsePrefix(cidr);
-        return wanted.isOk() && now.contains(wanted.get()) && !now.equals(wanted.get()) ? wanted.get() : null;
-    }
-
-    private static Requests.NewPool merged(PoolSpec now, Requests.NewPool wanted, Set<String> fields, String cidr) {
+    /** Leaves the addresses out: {@link PoolAddressRules} merges those. */
+    private static Requests.NewPool merged(PoolSpec now, Requests.NewPool wanted, Set<String> fields) {
         Prefix gateway = now.gateway();
         return new Requests.NewPool(
                 now.id(),
-                cidr,
+                "",
                 now.unitLength(),
                 fields.contains("gateway") ? wanted.gateway() : gateway == null ? "" : gateway.address(),
                 fields.contains("exclusions")
@@ -106,7 +97,19 @@ final class PoolChangeRules {
                 fields.contains("default_ttl_seconds") ? wanted.defaultTtlSeconds() : now.defaultTtlSeconds(),
                 fields.contains("metadata") ? wanted.metadata() : now.metadata(),
                 terms(now.terms(), wanted.terms(), fields),
-                now.replicas());
+                now.replicas(),
+                options(now, wanted.options(), fields));
+    }
+
+    private static Requests.PoolOptions options(PoolSpec now, Requests.PoolOptions wanted, Set<String> fields) {
+        RadiusAttribute attribute = now.radiusAttribute();
+        String named = attribute == null ? "" : attribute.text();
+        return new Requests.PoolOptions(
+                "",
+                fields.contains("all_addresses")
+                        ? wanted.allAddresses()
+                        : now.options().allAddresses(),
+                fields.contains("radius_attribute") ? wanted.radiusAttribute() : named);
     }
 
     private static Requests.Terms terms(PoolTerms now, Requests.Terms wanted, Collection<String> fields) {

@@ -15,11 +15,11 @@ final class PoolMap {
     private static final int NEIGHBOURS_MAX = 16;
 
     private static final Comparator<Place> ORDER =
-            Comparator.comparing(Place::cidr).thenComparing(Place::instance, Integer::compareUnsigned);
+            Comparator.comparing(Place::first).thenComparing(Place::instance, Integer::compareUnsigned);
 
     private final Map<String, ConcurrentSkipListMap<Place, PoolEntry>> spaces = new ConcurrentHashMap<>();
 
-    private record Place(Prefix cidr, int instance) {}
+    private record Place(Prefix first, int instance) {}
 
     void put(PoolEntry pool) {
         spaces.computeIfAbsent(pool.spec().space(), space -> new ConcurrentSkipListMap<>(ORDER))
@@ -41,11 +41,12 @@ final class PoolMap {
             return null;
         }
         PoolEntry newest = null;
-        Map.Entry<Place, PoolEntry> below = pools.floorEntry(new Place(prefix, -1));
+        Map.Entry<Place, PoolEntry> below =
+                pools.floorEntry(new Place(prefix.isAddress() ? prefix : prefix.firstAddress(), -1));
         for (int i = 0; i < NEIGHBOURS_MAX && below != null; i++) {
             PoolEntry pool = below.getValue();
             boolean newer = newest == null || Integer.compareUnsigned(pool.instance(), newest.instance()) > 0;
-            if (newer && pool.spec().cidr().contains(prefix) && which.test(pool)) {
+            if (newer && pool.spec().contains(prefix) && which.test(pool)) {
                 newest = pool;
             }
             below = pools.lowerEntry(below.getKey());
@@ -54,6 +55,6 @@ final class PoolMap {
     }
 
     private static Place place(PoolEntry pool) {
-        return new Place(pool.spec().cidr(), pool.instance());
+        return new Place(pool.spec().addresses().first(), pool.instance());
     }
 }

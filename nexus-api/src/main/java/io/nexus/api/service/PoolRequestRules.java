@@ -6,10 +6,13 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.FieldProblem;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.PoolOptions;
+import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Thresholds;
 import java.util.ArrayList;
@@ -23,12 +26,18 @@ final class PoolRequestRules {
 
     static PoolSpec spec(Requests.NewPool pool) {
         RequestRules.reject("id", Ids.poolProblem(pool.id()));
-        Prefix cidr = RequestRules.value("cidr", AddressText.parsePrefix(pool.cidr()));
+        return spec(pool, PoolAddressRules.ofNewPool(pool));
+    }
+
+    /** The pool with the given addresses in place of those that the request names. */
+    static PoolSpec spec(Requests.NewPool pool, PoolAddressRules.Addresses addresses) {
+        Prefix cidr = addresses.cidr();
+        int unitLength = unitLength(pool.prefixLength(), cidr);
         PoolSpec spec = new PoolSpec(
                         pool.id(),
                         RequestRules.space(pool.space()),
                         cidr,
-                        unitLength(pool.prefixLength(), cidr),
+                        addresses.range() == null ? unitLength : PoolRange.unitLength(cidr.family(), unitLength),
                         pool.gateway().isEmpty()
                                 ? null
                                 : RequestRules.value("gateway", AddressText.parseAddress(pool.gateway())),
@@ -41,9 +50,21 @@ final class PoolRequestRules {
                         pool.defaultTtlSeconds(),
                         pool.metadata(),
                         terms(pool.terms()))
-                .withReplicas(replicas(pool.replicas()));
-        check(spec);
-        return spec;
+                .withReplicas(replicas(pool.replicas()))
+                .withOptions(options(pool.options()));
+        PoolSpec placed = addresses.applyTo(spec);
+        check(placed.asAsked());
+        if (placed.extent().shrinksTo() != null) {
+            check(placed.shrunk());
+        }
+        return placed;
+    }
+
+    private static PoolOptions options(Requests.PoolOptions given) {
+        String attribute = given.radiusAttribute();
+        return new PoolOptions(
+                attribute.isEmpty() ? null : RequestRules.value("radius_attribute", RadiusAttribute.parse(attribute)),
+                given.allAddresses());
     }
 
     /** Throws what is wrong with the pool, all of it at once. */

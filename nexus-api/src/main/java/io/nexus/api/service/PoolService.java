@@ -133,6 +133,7 @@ public final class PoolService {
             Requests.NewPool request, String node, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             PoolSpec spec = PoolRequestRules.spec(lone.asCounted(request));
+            requireFeatureLevel(spec);
             return catalogue
                     .call("create pool", spec.id(), idempotency, deadlineNanos, request.sorted(), node)
                     .submit(new Command.CreatePool(spec, lone.nodes(spec, node)))
@@ -194,6 +195,7 @@ public final class PoolService {
             Requests.PoolChange change, String id, CatalogueCalls.Call call, int attempts, long deadlineNanos) {
         return finder.ask("id", id, deadlineNanos).thenCompose(entry -> {
             PoolSpec wanted = PoolChangeRules.changed(entry.spec(), change);
+            requireFeatureLevel(wanted);
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
             return GroupPorts.either(
                     gateways.whileFree(
@@ -206,6 +208,17 @@ public final class PoolService {
                             ? update(change, id, call, attempts - 1, deadlineNanos)
                             : CompletableFuture.failedFuture(problem.exception()));
         });
+    }
+
+    /** The router would refuse the command too, but without naming the feature, and only after the gateway check. */
+    private void requireFeatureLevel(PoolSpec spec) {
+        if (spec.requiredFeatureLevel() > router.featureLevel()) {
+            String feature = spec.range() != null
+                    ? "A pool with a range"
+                    : spec.options().allAddresses() ? "A pool with all_addresses" : "A pool with a radius_attribute";
+            throw Problem.upgradeRequired(feature, spec.requiredFeatureLevel(), router.featureLevel())
+                    .exception();
+        }
     }
 
     private CompletableFuture<ChangedPool> changed(Decided decided, long deadlineNanos) {

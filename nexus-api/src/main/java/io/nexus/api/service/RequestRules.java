@@ -142,8 +142,9 @@ public final class RequestRules {
             return null;
         }
         Prefix given = value("ip", AddressText.parseAddressOrPrefix(ip));
-        if (!pool.cidr().contains(given)) {
-            throw wrong("ip", "%s is not inside %s, the CIDR of pool %s", given, pool.cidr(), pool.id());
+        if (!pool.contains(given)) {
+            String kind = pool.range() == null ? "CIDR" : "range";
+            throw wrong("ip", "%s is not inside %s, the %s of pool %s", given, pool.addressesText(), kind, pool.id());
         }
         int unit = pool.unitLength();
         boolean bare = ip.indexOf('/') < 0;

@@ -144,7 +144,36 @@ public final class Requests {
             long defaultTtlSeconds,
             Map<String, String> metadata,
             Terms terms,
-            long replicas) {
+            long replicas,
+            PoolOptions options) {
+        /** With the default options. */
+        public NewPool(
+                String id,
+                String cidr,
+                int prefixLength,
+                String gateway,
+                List<String> exclusions,
+                List<String> dns,
+                String space,
+                long defaultTtlSeconds,
+                Map<String, String> metadata,
+                Terms terms,
+                long replicas) {
+            this(
+                    id,
+                    cidr,
+                    prefixLength,
+                    gateway,
+                    exclusions,
+                    dns,
+                    space,
+                    defaultTtlSeconds,
+                    metadata,
+                    terms,
+                    replicas,
+                    PoolOptions.DEFAULT);
+        }
+
         /** With the default terms and replicas. */
         public NewPool(
                 String id,
@@ -183,13 +212,35 @@ public final class Requests {
                     defaultTtlSeconds,
                     new TreeMap<>(metadata),
                     terms,
-                    replicas);
+                    replicas,
+                    options);
         }
 
         NewPool withDefaultReplicas() {
             return new NewPool(
-                    id, cidr, prefixLength, gateway, exclusions, dns, space, defaultTtlSeconds, metadata, terms, 0);
+                    id,
+                    cidr,
+                    prefixLength,
+                    gateway,
+                    exclusions,
+                    dns,
+                    space,
+                    defaultTtlSeconds,
+                    metadata,
+                    terms,
+                    0,
+                    options);
         }
+    }
+
+    /**
+     * The settings of a pool that need feature level 1, as the caller wrote them.
+     *
+     * @param range {@code first-last}; empty: none
+     * @param radiusAttribute the dictionary spelling; empty: the default for the pool's length
+     */
+    public record PoolOptions(String range, boolean allAddresses, String radiusAttribute) {
+        public static final PoolOptions DEFAULT = new PoolOptions("", false, "");
     }
 
     /**

@@ -75,7 +75,7 @@ public final class ShrinkWatch implements AutoCloseable {
                 if (thrown == null && done) {
                     LOG.atInfo()
                             .addKeyValue("pool", pool.spec().id())
-                            .addKeyValue("cidr", pool.spec().staying())
+                            .addKeyValue("cidr", pool.spec().stayingText())
                             .log("a pool has shrunk");
                 }
             });

@@ -121,7 +121,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         return opened.values().stream()
                 .map(Opened::pool)
                 .filter(pool -> pool.spec().space().equals(space)
-                        && pool.spec().extent().widest().overlaps(prefix))
+                        && pool.spec().everOwned().overlaps(prefix))
                 .toList();
     }
 
@@ -276,7 +276,10 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             }
             opened.put(instance, new Opened(row.entry(), row.sealed(), size));
             boolean isOtherPart = before != null
-                    && !before.pool.spec().staying().equals(row.entry().spec().staying());
+                    && !before.pool
+                            .spec()
+                            .stayingAddresses()
+                            .equals(row.entry().spec().stayingAddresses());
             if (row.sealed() || isOtherPart) {
                 rates.forget(instance);
             }

@@ -253,7 +253,7 @@ public final class UnitReader {
 
     private static Facts unused(PoolEntry pool, long unit, @Nullable Claimant claimant) {
         AddressPlan plan = AddressPlan.of(pool.spec());
-        if (!plan.staying().contains(unit)) {
+        if (!plan.stays(unit)) {
             return new Facts(State.EXCLUDED, null, 0, 0, "in the part that the pool gives up");
         }
         if (plan.isWithheld(unit)) {

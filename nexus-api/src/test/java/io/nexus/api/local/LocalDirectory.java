@@ -66,7 +66,7 @@ public final class LocalDirectory implements PoolDirectory {
     @Override
     public PoolEntry containing(String space, Prefix prefix) {
         return all().stream()
-                .filter(e -> e.spec().space().equals(space) && e.spec().cidr().contains(prefix))
+                .filter(e -> e.spec().space().equals(space) && e.spec().contains(prefix))
                 .findFirst()
                 .orElse(null);
     }
@@ -83,8 +83,7 @@ public final class LocalDirectory implements PoolDirectory {
         for (int segment = 1; segment <= segments; segment++) {
             store.segment(segment).scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
                 PoolEntry pool = PoolRow.decode(value).entry();
-                if (pool.spec().space().equals(space)
-                        && pool.spec().extent().widest().overlaps(prefix)) {
+                if (pool.spec().space().equals(space) && pool.spec().everOwned().overlaps(prefix)) {
                     found.add(pool);
                 }
             });

@@ -54,7 +54,11 @@ final class RandomCalls {
         add("CreateGroup", 4, () -> "id: 'g' pools: ['a', 'b'" + any(List.of("", ", 'c'")) + "]");
         add("UpdateGroup", 2, () -> "id: 'g' pools: [" + members() + "]");
         add("DeleteGroup", 1, () -> "id: '" + any(List.of("g", "restored")) + "'");
-        add("PutIsp", 1, () -> "isp { id: 'i' name: 'n" + random.nextInt(3) + "' }");
+        add("PutIsp", 1, () -> {
+            int variant = random.nextInt(3);
+            String policies = variant == 0 ? "second_line: 'allow' partial_login: 'reject'" : "";
+            return "isp { id: 'i' name: 'n" + variant + "' " + policies + " }";
+        });
         add("DeleteIsp", 1, () -> "id: '" + any(List.of("i", "restored")) + "'");
         add("CreateJoinToken", 1, () -> "");
         add("DrainNode", 1, () -> "node: 'n1' undo: " + random.nextBoolean());

@@ -61,7 +61,9 @@ final class ApiBodies {
                 "PoolBody",
                 poolFields(new Fields()
                                 .always("id", text())
-                                .always("cidr", text())
+                                .sometimes(
+                                        "cidr",
+                                        text("a CIDR or first-last; next to range, the subnet. Required without range"))
                                 .sometimes(
                                         "replicas",
                                         whole(
@@ -125,7 +127,21 @@ final class ApiBodies {
                         .sometimes("ttl", whole("seconds; 0: for good"))
                         .sometimes("metadata", texts()),
                 false);
-        return thresholds(fields);
+        return thresholds(poolOptions(fields));
+    }
+
+    /** The pool settings that need feature level 1. */
+    static Fields poolOptions(Fields fields) {
+        return fields.sometimes(
+                        "range", text("first-last: the pool owns exactly these addresses, and cidr is their subnet"))
+                .sometimes(
+                        "all_addresses",
+                        Schemas.flag()
+                                .put("description", "no network, broadcast or implied gateway address is withheld"))
+                .sometimes(
+                        "radius_attribute",
+                        text("Framed-IP-Address, Framed-IPv6-Address, Framed-IPv6-Prefix or Delegated-IPv6-Prefix;"
+                                + " missing: the default for the length that is handed out"));
     }
 
     /** Where watchers are told of how full a pool is. */

@@ -165,7 +165,7 @@ final class ApiSchemas {
                 .sometimes("metadata", texts())
                 .sometimes("replicas", whole("1: on one node alone; missing: as many as the cluster's segments have"))
                 .sometimes("node", text("name of the node that a pool with one replica lives on"));
-        ApiBodies.thresholds(ApiBodies.terms(fields, true))
+        ApiBodies.thresholds(ApiBodies.terms(ApiBodies.poolOptions(fields), true))
                 .always("instance", whole())
                 .always("segment", whole())
                 .sometimes("node_id", text("the owner"))
@@ -182,7 +182,8 @@ final class ApiSchemas {
 
     private static ObjectNode shrinking() {
         return new Fields()
-                .always("cidr", text("what stays"))
+                .always("cidr", text("what stays; for a range pool, its subnet"))
+                .sometimes("range", text("what stays of a range pool"))
                 .always("allocated", whole("allocations outside of it, which the pool waits for"))
                 .sometimes("last_ends_at", time())
                 .sometimes("permanent", flag())

@@ -82,13 +82,19 @@ final class CatalogueSchemas {
 
     /** What is not there is empty in an answer, and may be missing in a body. */
     private static Fields isp(Fields fields, boolean isAnswer) {
-        String[] names = {"name", "realm", "pools", "dns", "radius_attributes"};
+        String[] names = {"name", "realm", "pools", "dns", "radius_attributes", "second_line", "partial_login"};
         ObjectNode[] schemas = {
             text("for people"),
             text("what follows the @ of a user name; of one ISP only"),
             list(text("id of a pool or a group")),
             list(text()),
-            texts().put("description", "of its replies, by name")
+            texts().put("description", "of its replies, by name"),
+            Schemas.oneOf("allow", "reject")
+                    .put("description", "a second line under one user name; a write without it keeps the stored value"),
+            Schemas.oneOf("reject", "admit")
+                    .put(
+                            "description",
+                            "a login that gets only some address families; a write without it keeps the stored value")
         };
         for (int i = 0; i < names.length; i++) {
             if (isAnswer) {

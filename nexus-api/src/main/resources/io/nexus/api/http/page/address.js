@@ -17,7 +17,21 @@ export function parse(text) {
   return { bits, length: used, from, to: from + (1n << rest) - 1n };
 }
 
-/** Whether one contains the other. */
+/** The addresses that a pool owns: its range, or else its CIDR. */
+export function owned(pool) {
+  if (!pool.range) {
+    return parse(pool.cidr);
+  }
+  const [first, last] = pool.range.split("-").map(parse);
+  return { bits: first.bits, from: first.from, to: last.to };
+}
+
+/** Whether a has every address of b. */
+export function contains(a, b) {
+  return overlap(a, b) && a.from <= b.from && b.to <= a.to;
+}
+
+/** Whether they have an address in common. */
 export function overlap(a, b) {
   return a !== null && b !== null && a.bits === b.bits && a.from <= b.to && b.from <= a.to;
 }

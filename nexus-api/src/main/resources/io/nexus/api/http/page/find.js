@@ -1,6 +1,6 @@
 // One question about a subscriber, an address or a prefix, and everything that this node knows about it.
 
-import { overlap, parse } from "./address.js";
+import { contains, overlap, owned, parse } from "./address.js";
 import { el } from "./dom.js";
 import { moment, names, percent, plural } from "./format.js";
 import { get, Refused } from "./source.js";
@@ -69,8 +69,8 @@ export function finder(form, place, model, filter) {
   }
 
   async function address(text, prefix) {
-    const around = (model()?.pools ?? []).filter((pool) => overlap(parse(pool.cidr), prefix));
-    const inside = around.filter((pool) => parse(pool.cidr).length <= prefix.length);
+    const around = (model()?.pools ?? []).filter((pool) => overlap(owned(pool), prefix));
+    const inside = around.filter((pool) => contains(owned(pool), prefix));
     const spaces = [...new Set(inside.map((pool) => pool.space))];
     const units = inside.filter((pool) => pool.prefix <= prefix.length);
     if (around.length > 0 && units.length === 0) {

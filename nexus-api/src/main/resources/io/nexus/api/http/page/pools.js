@@ -1,6 +1,6 @@
 // The pools as a table that sorts and filters itself here: the node sends all of them, the page draws a few.
 
-import { overlap, parse } from "./address.js";
+import { overlap, owned, parse } from "./address.js";
 import { el, keep, mark, say } from "./dom.js";
 import { percent, plural, rate, size, span } from "./format.js";
 import { pressure } from "./model.js";
@@ -90,11 +90,11 @@ function matcher(words) {
   }
   const prefix = parse(wanted);
   if (prefix) {
-    return (pool) => overlap(parse(pool.cidr), prefix);
+    return (pool) => overlap(owned(pool), prefix);
   }
   const parts = wanted.split(/\s+/).filter(Boolean);
   return (pool) => {
-    const here = `${pool.id} ${pool.cidr} ${pool.space} ${pool.owner?.name ?? ""} ${pool.state}`.toLowerCase();
+    const here = `${pool.id} ${pool.range ?? pool.cidr} ${pool.space} ${pool.owner?.name ?? ""} ${pool.state}`.toLowerCase();
     return parts.every((part) => here.includes(part));
   };
 }
@@ -117,7 +117,7 @@ function update(row, pool) {
   mark(row, "class", pressure(pool));
   const state = pool.state === "ACTIVE" ? "" : pool.state.toLowerCase();
   const given = pool.cidr.includes(":") ? `in /${pool.prefix}` : "";
-  say(name.lastChild, [pool.cidr, given, pool.space && `space ${pool.space}`, state].filter(Boolean).join(" · "));
+  say(name.lastChild, [pool.range ?? pool.cidr, given, pool.space && `space ${pool.space}`, state].filter(Boolean).join(" · "));
 
   const [taken, resting, ...ticks] = use.firstChild.children;
   const share = Math.min(1, pool.utilization);
