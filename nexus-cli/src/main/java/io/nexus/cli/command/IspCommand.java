@@ -9,6 +9,8 @@ import io.nexus.api.v1.ListIspsRequest;
 import io.nexus.api.v1.ListIspsResponse;
 import io.nexus.api.v1.PutIspRequest;
 import io.nexus.api.v1.PutIspResponse;
+import io.nexus.cli.CommandFailure;
+import io.nexus.cli.ExitCode;
 import io.nexus.cli.output.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +27,21 @@ import picocli.CommandLine.Parameters;
         description = "ISPs whose subscribers are served: realm, pools, name servers, RADIUS attributes.",
         subcommands = {IspCommand.ListAll.class, IspCommand.Show.class, IspCommand.Set.class, IspCommand.Delete.class})
 final class IspCommand {
+    enum SecondLine {
+        allow,
+        reject
+    }
+
+    enum PartialLogin {
+        reject,
+        admit
+    }
+
+    /** A write without a policy keeps the stored one, so {@code --replace} has to name the defaults. */
+    private static final Isp DEFAULTS = Isp.newBuilder()
+            .setSecondLine(SecondLine.allow.name())
+            .setPartialLogin(PartialLogin.reject.name())
+            .build();
 
     @Command(name = "list", description = "All ISPs.")
     static final class ListAll implements Callable<Integer> {
@@ -45,7 +62,8 @@ final class IspCommand {
             } else if (response.getIspsCount() == 0) {
                 server.print("no ISPs yet; write one: nexus isp set acme --realm acme.example --pool homes");
             } else {
-                Table table = new Table("ISP", "NAME", "REALM", "POOLS", "DNS", "REVISION");
+                Table table =
+                        new Table("ISP", "NAME", "REALM", "POOLS", "DNS", "REVISION", "SECOND LINE", "PARTIAL LOGIN");
                 for (Isp isp : response.getIspsList()) {
                     table.row(
                             isp.getId(),
@@ -53,7 +71,9 @@ final class IspCommand {
                             isp.getRealm(),
                             String.join(", ", isp.getPoolsList()),
                             String.join(", ", isp.getDnsList()),
-                            isp.getRevision());
+                            isp.getRevision(),
+                            secondLine(isp),
+                            partialLogin(isp));
                 }
                 server.show(table);
             }
@@ -128,6 +148,21 @@ final class IspCommand {
         @Nullable
         Map<String, String> radius;
 
+        @Option(
+                names = "--second-line",
+                paramLabel = "POLICY",
+                description =
+                        "a second line under one user name: allow (default) gives it another address, reject refuses it")
+        @Nullable
+        SecondLine secondLine;
+
+        @Option(
+                names = "--partial-login",
+                paramLabel = "POLICY",
+                description = "a login that gets only some of its address families: reject (default) or admit")
+        @Nullable
+        PartialLogin partialLogin;
+
         @Option(names = "--replace", description = "keep nothing of what it had")
         boolean replace;
 
@@ -137,7 +172,7 @@ final class IspCommand {
 
         @Override
         public Integer call() {
-            Isp before = replace ? Isp.getDefaultInstance() : known();
+            Isp before = replace ? DEFAULTS : known();
             Isp.Builder isp = before.toBuilder().setId(id);
             if (name != null) {
                 isp.setName(name);
@@ -154,6 +189,12 @@ final class IspCommand {
             if (radius != null) {
                 isp.clearRadiusAttributes().putAllRadiusAttributes(new LinkedHashMap<>(radius));
             }
+            if (secondLine != null) {
+                isp.setSecondLine(secondLine.name());
+            }
+            if (partialLogin != null) {
+                isp.setPartialLogin(partialLogin.name());
+            }
             PutIspRequest.Builder request = PutIspRequest.newBuilder().setIsp(isp);
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
@@ -161,6 +202,13 @@ final class IspCommand {
                 request.setIfRevision(before.getRevision()); // nobody's change is lost between reading and writing
             }
             PutIspResponse response = server.call(client -> client.catalogue().putIsp(requestId.on(request.build())));
+            boolean needsPolicies = secondLine == SecondLine.reject || partialLogin == PartialLogin.admit;
+            if (needsPolicies && response.getIsp().getSecondLine().isEmpty()) {
+                throw new CommandFailure(
+                        ExitCode.REFUSED,
+                        "the node runs an older version and wrote ISP " + id
+                                + " without its login policy: finish the upgrade first");
+            }
             if (server.json()) {
                 server.show(response);
             } else {
@@ -213,12 +261,23 @@ final class IspCommand {
         return values.stream().filter(value -> !value.isBlank()).toList();
     }
 
+    /** An older node sends no policies, and applies the defaults. */
+    private static String secondLine(Isp isp) {
+        return (isp.getSecondLine().isEmpty() ? DEFAULTS : isp).getSecondLine();
+    }
+
+    private static String partialLogin(Isp isp) {
+        return (isp.getPartialLogin().isEmpty() ? DEFAULTS : isp).getPartialLogin();
+    }
+
     private static Table table(Isp isp) {
         Table table = new Table("ISP", isp.getId())
                 .row("name", isp.getName().isEmpty() ? "-" : isp.getName())
                 .row("realm", isp.getRealm().isEmpty() ? "-" : isp.getRealm())
                 .row("pools", isp.getPoolsCount() == 0 ? "-" : String.join(", ", isp.getPoolsList()))
                 .row("dns", isp.getDnsCount() == 0 ? "-" : String.join(", ", isp.getDnsList()))
+                .row("second line", secondLine(isp))
+                .row("partial login", partialLogin(isp))
                 .row("revision", isp.getRevision());
         isp.getRadiusAttributesMap().forEach((name, value) -> table.row("radius " + name, value));
         return table;

@@ -8,6 +8,8 @@ import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Shrinking;
+import io.nexus.cli.CommandFailure;
+import io.nexus.cli.ExitCode;
 import io.nexus.cli.output.Table;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,10 +51,16 @@ final class PoolCommand {
         @Parameters(paramLabel = "POOL", description = "id of the new pool")
         String id = "";
 
-        @Option(names = "--cidr", required = true, paramLabel = "CIDR", description = "all of it: 100.64.0.0/16")
+        @Option(names = "--cidr", paramLabel = "CIDR", description = "all of it: 100.64.0.0/16, or a range first-last")
         String cidr = "";
 
-        @Option(names = "--prefix-length", paramLabel = "N", description = "length handed out; required for IPv6")
+        @Mixin
+        PoolAddressOptions addresses = new PoolAddressOptions();
+
+        @Option(
+                names = "--prefix-length",
+                paramLabel = "N",
+                description = "length handed out; required for an IPv6 CIDR")
         int prefixLength;
 
         @Option(names = "--gateway", paramLabel = "ADDRESS", description = "address that is never handed out")
@@ -98,7 +106,11 @@ final class PoolCommand {
 
         @Override
         public Integer call() {
-            PoolSpec spec = terms.putTo(PoolSpec.newBuilder())
+            if (cidr.isEmpty() && addresses.range == null) {
+                throw new CommandFailure(
+                        ExitCode.USAGE, "Missing required option: '--cidr=CIDR' or '--range=FIRST-LAST'");
+            }
+            PoolSpec spec = terms.putTo(addresses.putTo(PoolSpec.newBuilder()))
                     .setId(id)
                     .setCidr(cidr)
                     .setPrefixLength(prefixLength)
@@ -112,7 +124,9 @@ final class PoolCommand {
                     .build();
             CreatePoolRequest request =
                     CreatePoolRequest.newBuilder().setSpec(spec).setNode(node).build();
-            show(server, server.call(client -> client.createPool(requestId.on(request))));
+            Pool pool = server.call(client -> client.createPool(requestId.on(request)));
+            PoolAddressOptions.requireApplied(spec, pool.getSpec());
+            show(server, pool);
             return 0;
         }
     }
@@ -173,11 +187,15 @@ final class PoolCommand {
             return;
         }
         PoolSpec spec = pool.getSpec();
-        Table table = new Table("POOL", spec.getId())
-                .row("cidr", spec.getCidr())
-                .row("hands out", "/" + spec.getPrefixLength())
+        Table table = new Table("POOL", spec.getId());
+        if (spec.getRange().isEmpty()) {
+            table.row("cidr", spec.getCidr());
+        } else {
+            table.row("range", spec.getRange()).row("subnet", spec.getCidr());
+        }
+        table.row("hands out", "/" + spec.getPrefixLength())
                 .row("space", spec.getSpace())
-                .row("gateway", spec.getGateway().isEmpty() ? "-" : spec.getGateway())
+                .row("gateway", PoolAddressOptions.gateway(spec))
                 .row("excluded", spec.getExclusionsCount() == 0 ? "-" : String.join(", ", spec.getExclusionsList()))
                 .row("dns", spec.getDnsCount() == 0 ? "-" : String.join(", ", spec.getDnsList()))
                 .row("lease", spec.getDefaultTtlSeconds() == 0 ? "permanent" : spec.getDefaultTtlSeconds() + " s")
@@ -198,6 +216,7 @@ final class PoolCommand {
         if (pool.getThresholdCrossed() > 0) {
             table.row("crossed", pool.getThresholdCrossed() + " %");
         }
+        PoolAddressOptions.show(spec, table);
         PoolTermsOptions.show(spec, table);
         spec.getMetadataMap().forEach((key, value) -> table.row("meta " + key, value));
         if (!pool.getToken().isEmpty()) {
@@ -213,7 +232,7 @@ final class PoolCommand {
             table.row(
                     pool.getSpec().getId(),
                     pool.getSpec().getSpace(),
-                    pool.getSpec().getCidr(),
+                    addresses(pool.getSpec()),
                     "/" + pool.getSpec().getPrefixLength(),
                     pool.getAllocated(),
                     pool.getSize(),
@@ -225,6 +244,11 @@ final class PoolCommand {
         return table;
     }
 
+    /** The range of a pool, or else its CIDR. */
+    static String addresses(PoolSpec spec) {
+        return spec.getRange().isEmpty() ? spec.getCidr() : spec.getRange();
+    }
+
     private static String replicas(Pool pool) {
         return pool.getSpec().getReplicas() == 1
                 ? "1: on node " + (pool.getNode().isEmpty() ? "?" : pool.getNode()) + " alone"
@@ -232,7 +256,7 @@ final class PoolCommand {
     }
 
     private static String shrinking(Shrinking shrinking) {
-        String to = "to " + shrinking.getCidr() + ", ";
+        String to = "to " + (shrinking.getRange().isEmpty() ? shrinking.getCidr() : shrinking.getRange()) + ", ";
         if (shrinking.getAllocated() == 0) {
             return to + "nobody has anything in the rest: done in a moment";
         }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "update",
         description = {
             "Change a pool while it is in use: what is given here, and nothing else.",
-            "Its CIDR grows to one that contains it, or shrinks to a part of it once nobody has anything in the rest.",
+            "Its CIDR or range grows to one that contains it, or shrinks to a part of it once nobody has anything in the rest.",
             "Lists are replaced as a whole; '' empties them."
         })
 final class PoolUpdateCommand implements Callable<Integer> {
@@ -36,6 +36,9 @@ final class PoolUpdateCommand implements Callable<Integer> {
             description = "grow or shrink to this one; the old one calls a shrinking off")
     @Nullable
     String cidr;
+
+    @Mixin
+    PoolAddressOptions addresses = new PoolAddressOptions();
 
     @Option(names = "--gateway", paramLabel = "ADDRESS", description = "address that is never handed out")
     @Nullable
@@ -70,7 +73,9 @@ final class PoolUpdateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<String> fields = new ArrayList<>(terms.given());
-        PoolSpec.Builder spec = terms.putTo(PoolSpec.newBuilder().setId(id));
+        fields.addAll(addresses.given());
+        PoolSpec.Builder spec =
+                terms.putTo(addresses.putTo(PoolSpec.newBuilder().setId(id)));
         if (cidr != null) {
             spec.setCidr(cidr);
             fields.add("cidr");

@@ -176,7 +176,8 @@ final class WatchCommand implements Callable<Integer> {
                         + (entry.getAllocation().getExpiresAt() == 0
                                 ? ""
                                 : " until " + Texts.time(entry.getAllocation().getExpiresAt()));
-            case POOL -> entry.getKey() + "  " + entry.getPool().getSpec().getCidr();
+            case POOL ->
+                entry.getKey() + "  " + PoolCommand.addresses(entry.getPool().getSpec());
             case THRESHOLD ->
                 entry.getKey() + "  " + entry.getThreshold().getCrossed() + " % crossed: "
                         + entry.getThreshold().getAllocated() + " of "

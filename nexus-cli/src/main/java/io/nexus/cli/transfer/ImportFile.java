@@ -40,7 +40,7 @@ public final class ImportFile {
             Map.entry("type", "alloc_type"));
 
     private static final Map<Kind, List<String>> NEEDED = Map.of(
-            Kind.POOL, List.of("id", "cidr"),
+            Kind.POOL, List.of("id"),
             Kind.ALLOCATION, List.of("subscriber_id", "ip"),
             Kind.RESERVATION, List.of("ip"));
 
@@ -136,7 +136,7 @@ public final class ImportFile {
             return;
         }
         List<String> names = head.stream().map(this::name).toList();
-        boolean isPools = names.contains("cidr") && !names.contains("subscriber_id");
+        boolean isPools = (names.contains("cidr") || names.contains("range")) && !names.contains("subscriber_id");
         Kind kind = isPools ? Kind.POOL : settings.reserves ? Kind.RESERVATION : Kind.ALLOCATION;
         for (String needed : NEEDED.getOrDefault(kind, List.of())) {
             if (!names.contains(needed)) {
@@ -202,7 +202,7 @@ public final class ImportFile {
             problem(line, "", "is no JSON: " + e.getOriginalMessage());
             return;
         }
-        Kind kind = tree.has("cidr") ? Kind.POOL : Kind.ALLOCATION;
+        Kind kind = tree.has("cidr") || (tree.has("range") && !tree.has("subscriber_id")) ? Kind.POOL : Kind.ALLOCATION;
         JsonNode body = tree;
         for (Kind named : Kind.values()) {
             String name = named.name().toLowerCase(Locale.ROOT);

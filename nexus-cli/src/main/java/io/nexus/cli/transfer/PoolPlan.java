@@ -91,7 +91,7 @@ public final class PoolPlan {
     static boolean isAsAsked(PoolSpec asked, PoolSpec existing) {
         for (Map.Entry<FieldDescriptor, Object> field : asked.getAllFields().entrySet()) {
             boolean isLength = field.getKey().getName().equals("prefix_length")
-                    && !asked.getCidr().contains(":");
+                    && !existing.getCidr().contains(":");
             if (!isLength && !field.getValue().equals(existing.getField(field.getKey()))) {
                 return false;
             }

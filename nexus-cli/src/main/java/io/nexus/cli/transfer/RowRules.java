@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.PoolSpecOrBuilder;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
@@ -16,7 +17,10 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.PoolOptions;
+import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -72,7 +76,7 @@ final class RowRules {
     PoolSpec pool(Map<String, String> cells) {
         PoolSpec.Builder pool = PoolSpec.newBuilder();
         fill(pool, cells);
-        PoolSpec spec = pool.build();
+        PoolSpec spec = withCanonicalRange(pool);
         reject("id", Ids.poolProblem(spec.getId()));
         plan(spec);
         pools.putIfAbsent(spec.getId(), spec);
@@ -185,7 +189,10 @@ final class RowRules {
         Prefix unit = Prefix.masked(given.family(), given.hi(), given.lo(), Math.min(length, given.length()));
         OptionalLong number = plan.unit(unit);
         if (number.isEmpty() || unit.hi() != given.hi() || unit.lo() != given.lo()) {
-            throw new Wrong("ip", row.getIp() + " is not a /" + length + " of " + pool.getCidr());
+            throw new Wrong(
+                    "ip",
+                    row.getIp() + " is not a /" + length + " of "
+                            + (pool.getRange().isEmpty() ? pool.getCidr() : pool.getRange()));
         }
         return unit;
     }
@@ -220,16 +227,44 @@ final class RowRules {
         return known;
     }
 
+    /** Writes the range as the cluster reports it, so that a repeated import finds the pool unchanged. */
+    private static PoolSpec withCanonicalRange(PoolSpec.Builder pool) {
+        if (pool.getRange().isEmpty() && PoolRange.isRange(pool.getCidr())) {
+            pool.setRange(pool.getCidr()).clearCidr();
+        }
+        if (!pool.getRange().isEmpty()) {
+            pool.setRange(range(pool).firstToLast());
+        }
+        return pool.build();
+    }
+
+    private static AddressRange range(PoolSpecOrBuilder pool) {
+        return value("range", PoolRange.parse(pool.getRange(), pool.getPrefixLength()));
+    }
+
     private static AddressPlan planOf(PoolSpec pool) {
-        Prefix cidr = value("cidr", AddressText.parsePrefix(pool.getCidr()));
-        int length = cidr.family() == Family.IPV4 ? 32 : pool.getPrefixLength();
+        AddressRange range = pool.getRange().isEmpty() ? null : range(pool);
+        Prefix cidr = range != null && pool.getCidr().isEmpty()
+                ? range.coveringPrefix()
+                : value("cidr", AddressText.parsePrefix(pool.getCidr()));
+        if (range != null && !range.isInside(cidr)) {
+            throw new Wrong("cidr", cidr + " does not contain the range " + pool.getRange());
+        }
+        int length = cidr.family() == Family.IPV4 || range != null
+                ? PoolRange.unitLength(cidr.family(), pool.getPrefixLength())
+                : pool.getPrefixLength();
+        RadiusAttribute attribute = pool.getRadiusAttribute().isEmpty()
+                ? null
+                : value("radius_attribute", RadiusAttribute.parse(pool.getRadiusAttribute()));
         List<AddressRange> exclusions = new ArrayList<>();
         pool.getExclusionsList().forEach(text -> exclusions.add(value("exclusions", AddressRange.parse(text))));
         Prefix gateway =
                 pool.getGateway().isEmpty() ? null : value("gateway", AddressText.parseAddress(pool.getGateway()));
         try {
-            return AddressPlan.of(new io.nexus.statemachine.model.PoolSpec(
-                    pool.getId(), "default", cidr, length, gateway, exclusions, List.of(), 0, Map.of()));
+            var spec = new io.nexus.statemachine.model.PoolSpec(
+                            pool.getId(), "default", cidr, length, gateway, exclusions, List.of(), 0, Map.of())
+                    .withOptions(new PoolOptions(attribute, pool.getAllAddresses()));
+            return AddressPlan.of(range == null ? spec : spec.withRange(PoolRange.of(range, cidr)));
         } catch (IllegalArgumentException e) {
             throw new Wrong("cidr", String.valueOf(e.getMessage()));
         }
