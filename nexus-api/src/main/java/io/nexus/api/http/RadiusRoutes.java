@@ -3,10 +3,13 @@ package io.nexus.api.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.error.Problem;
+import io.nexus.api.radius.LoginOptions;
 import io.nexus.api.radius.RadiusAccess;
 import io.nexus.api.radius.RadiusAccounting;
 import io.nexus.api.radius.RadiusPacket;
 import io.nexus.api.radius.RadiusSessions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -38,9 +41,32 @@ final class RadiusRoutes {
     }
 
     private void accept(Exchange exchange) {
-        exchange.answer(
-                access.accept(packet(exchange, 0), ids(exchange.query("pool_id")), exchange.deadlineNanos()),
-                attributes -> exchange.json(200, reply(attributes)));
+        LoginOptions options = new LoginOptions(
+                ids(exchange.query("pool_id")),
+                text(exchange.query("space")),
+                Boolean.TRUE.equals(choice(exchange, "unmanaged", "accept", "reject")),
+                !Boolean.FALSE.equals(choice(exchange, "class", "true", "false")),
+                choice(exchange, "second_line", "reject", "allow"),
+                choice(exchange, "partial_login", "admit", "reject"));
+        exchange.answer(access.accept(packet(exchange, 0), options, exchange.deadlineNanos()), attributes -> {
+            if (attributes.isEmpty() && options.acceptsUnmanaged()) {
+                exchange.empty(204);
+            } else {
+                exchange.json(200, reply(attributes));
+            }
+        });
+    }
+
+    /** True for the first value, false for the second, null if the parameter is absent or empty. */
+    private static @Nullable Boolean choice(Exchange exchange, String name, String yes, String no) {
+        String value = text(exchange.query(name));
+        if (value.isEmpty()) {
+            return null;
+        }
+        if (!value.equals(yes) && !value.equals(no)) {
+            throw Problem.field(name, "must be %s or %s", yes, no).exception();
+        }
+        return value.equals(yes);
     }
 
     private void report(Exchange exchange) {
@@ -51,11 +77,13 @@ final class RadiusRoutes {
     }
 
     private static RadiusPacket packet(Exchange exchange, long receivedSeconds) {
+        Map<String, List<String>> attributes = new HashMap<>(exchange.attributes());
+        String source = text(exchange.query("source"));
+        if (!source.isEmpty()) {
+            attributes.put("Packet-Src-IP-Address", List.of(source));
+        }
         return new RadiusPacket(
-                exchange.attributes(),
-                text(exchange.query("subscriber_id")),
-                text(exchange.query("gateway_id")),
-                receivedSeconds);
+                attributes, text(exchange.query("subscriber_id")), text(exchange.query("gateway_id")), receivedSeconds);
     }
 
     private static String text(@Nullable String value) {
@@ -70,8 +98,9 @@ final class RadiusRoutes {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         attributes.forEach((name, values) -> {
             ObjectNode attribute = json.putObject("reply:" + name);
+            boolean replaces = values.size() == 1 && !name.equals("Class"); // the server may have a Class of its own
             // Else the server would carry out what stands in a value between braces.
-            attribute.put("do_xlat", false).put("op", values.size() == 1 ? ":=" : "+=");
+            attribute.put("do_xlat", false).put("op", replaces ? ":=" : "+=");
             ArrayNode list = attribute.putArray("value");
             values.forEach(list::add);
         });

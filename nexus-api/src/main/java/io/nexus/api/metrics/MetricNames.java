@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetricNames {
     public static final String ALLOCATIONS = "nexus_allocations_total";
+    public static final String ADDRESS_CONFLICTS = "nexus_address_conflicts_total";
     public static final String ALLOCATION_LATENCY = "nexus_allocation_latency_seconds";
     public static final String POOL_UTILIZATION = "nexus_pool_utilization";
     public static final String POOL_THRESHOLD = "nexus_pool_threshold";
@@ -69,6 +70,7 @@ public final class MetricNames {
 
     private static final List<Metric> BASE = List.of(
             counter(ALLOCATIONS, "Allocate requests by result: created, existing or the reason", "pool", "result"),
+            counter(ADDRESS_CONFLICTS, "RADIUS accounting reports that showed two sessions on one address", "pool"),
             summary(ALLOCATION_LATENCY, "Time to answer an allocate request", "pool"),
             gauge(POOL_UTILIZATION, "Share of the pool's addresses that are allocated, 0 to 1", "pool"),
             gauge(POOL_THRESHOLD, "Highest of the pool's thresholds that counts as crossed, 0 to 1; 0: none", "pool"),

@@ -2,7 +2,10 @@ package io.nexus.api.radius;
 
 import io.nexus.api.service.Requests;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.PoolSpec;
+import org.jspecify.annotations.Nullable;
 
 /** How RADIUS asks for addresses: always for a time, because a Stop may get lost. */
 final class RadiusLease {
@@ -13,9 +16,18 @@ final class RadiusLease {
 
     private RadiusLease() {}
 
-    /** For how long an address of the pool is given, and extended. */
+    /** The pool's lease time, but at least three of the shortest report intervals. */
     static long seconds(PoolSpec pool) {
-        return pool.defaultTtlSeconds() == 0 ? DEFAULT_SECONDS : pool.defaultTtlSeconds();
+        long seconds = pool.defaultTtlSeconds() == 0 ? DEFAULT_SECONDS : pool.defaultTtlSeconds();
+        return Math.max(seconds, RadiusReply.REPORTS_PER_LEASE * RadiusReply.REPORT_SECONDS_MIN);
+    }
+
+    /** The shortest lease that outlasts the report interval which the ISP sets itself; 0 if it sets none. */
+    static long secondsMin(@Nullable IspSpec isp) {
+        String interval = isp == null ? "" : isp.attributes().getOrDefault(RadiusReply.INTERVAL, "");
+        return interval.matches("[0-9]{1,10}")
+                ? Math.min(RadiusReply.REPORTS_PER_LEASE * Long.parseLong(interval), PoolRules.TTL_SECONDS_MAX)
+                : 0;
     }
 
     /**

@@ -6,6 +6,7 @@ import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -179,7 +180,7 @@ public record RadiusPacket(
     /** What the gateway says that the subscriber uses. */
     List<Prefix> addresses() {
         List<Prefix> all = new ArrayList<>();
-        for (AddressAttribute attribute : AddressAttribute.values()) {
+        for (RadiusAttribute attribute : RadiusAttribute.values()) {
             for (String text : values(attribute.text())) {
                 Parsed<Prefix> parsed = AddressText.parseAddressOrPrefix(text);
                 if (parsed.isOk()) {

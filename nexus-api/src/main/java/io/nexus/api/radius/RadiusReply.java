@@ -1,11 +1,11 @@
 package io.nexus.api.radius;
 
 import io.nexus.api.service.Holding;
-import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,40 +17,52 @@ final class RadiusReply {
     /** A lease outlives two reports that get lost. */
     static final int REPORTS_PER_LEASE = 3;
     /** RFC 2869, section 5.16. */
-    private static final long REPORT_SECONDS_MIN = 60;
+    static final long REPORT_SECONDS_MIN = 60;
+
+    static final String INTERVAL = "Acct-Interim-Interval";
 
     private RadiusReply() {}
 
-    /** @param seconds for how long it was asked; what the subscriber had before may last longer, once */
-    record Given(Holding holding, long seconds) {}
+    /** A lease of the login, and where it came from. */
+    record Given(Holding holding, LeaseSource source) {}
 
-    /** Values by name. What the ISP says by name goes before all else. */
-    static Map<String, List<String>> attributes(List<Given> all, @Nullable IspSpec isp) {
+    /**
+     * Values by attribute name. The ISP's own attributes override the others, except that its Class is sent beside ours.
+     *
+     * @param classValue empty for none
+     */
+    static Map<String, List<String>> attributes(List<Given> all, @Nullable IspSpec isp, String classValue) {
         Map<String, List<String>> reply = new TreeMap<>();
         List<Prefix> servers = new ArrayList<>();
         long shortest = Long.MAX_VALUE;
         for (Given given : all) {
-            Allocation allocation = given.holding.allocation();
-            Prefix prefix = allocation.prefix();
-            AddressAttribute attribute = AddressAttribute.of(prefix);
-            reply.put(attribute.text(), List.of(attribute.value(prefix)));
+            if (given.source.requested() == null) { // a static address is in the reply already
+                RadiusAttribute attribute = given.source.attribute();
+                Prefix prefix = given.holding.allocation().prefix();
+                boolean isAddress = attribute == RadiusAttribute.FRAMED_IP_ADDRESS
+                        || attribute == RadiusAttribute.FRAMED_IPV6_ADDRESS;
+                reply.put(
+                        attribute.text(),
+                        List.of(isAddress ? prefix.address() : prefix.address() + "/" + prefix.length()));
+            }
             PoolEntry pool = given.holding.pool();
             if (pool != null) {
                 pool.spec().dns().stream()
                         .filter(server -> !servers.contains(server))
                         .forEach(servers::add);
             }
-            if (allocation.expiresAtMillis() != 0) {
-                shortest = Math.min(shortest, given.seconds);
-            }
+            // A permanent allocation needs reports too: they show that its line is still online.
+            shortest = Math.min(shortest, given.source.leaseSeconds());
         }
         if (shortest != Long.MAX_VALUE) {
-            long interval = Math.max(REPORT_SECONDS_MIN, shortest / REPORTS_PER_LEASE);
-            reply.put("Acct-Interim-Interval", List.of(Long.toString(interval)));
+            reply.put(INTERVAL, List.of(Long.toString(shortest / REPORTS_PER_LEASE)));
         }
         nameServers(reply, isp == null || isp.dns().isEmpty() ? servers : isp.dns());
         if (isp != null) {
             isp.attributes().forEach((name, value) -> reply.put(name, List.of(value)));
+        }
+        if (!classValue.isEmpty()) {
+            reply.merge(ClassAttribute.NAME, List.of(classValue), (own, ours) -> List.of(own.get(0), classValue));
         }
         return reply;
     }

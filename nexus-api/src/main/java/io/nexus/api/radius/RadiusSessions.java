@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscriber's session as a record: to see who is online, and to know a Stop that comes after the subscriber has
- * logged in again, and a report that comes after the Stop. Nothing hangs on a record that cannot be written: it is missing,
- * no more. Thread-safe, never blocks.
+ * Keeps the session record of each user name, which shows who is online. At feature level 0 the record also tells a late
+ * Stop or report from a current one. From level 1 on the Raft log decides that, and the record can only make Nexus keep a
+ * lease longer. A record that cannot be written is skipped. Thread-safe, never blocks.
  */
 public final class RadiusSessions {
     private static final Logger LOG = LoggerFactory.getLogger(RadiusSessions.class);
@@ -51,6 +51,10 @@ public final class RadiusSessions {
     public RadiusSessions(RecordService records, InstantSource clock) {
         this.records = records;
         this.clock = clock;
+    }
+
+    long nowMillis() {
+        return clock.millis();
     }
 
     private long nowSeconds() {
@@ -103,6 +107,30 @@ public final class RadiusSessions {
                 login.before.isEmpty()
                         ? records.delete(RecordKind.SESSION, subscriber, login.version, deadlineNanos)
                         : records.put(RecordKind.SESSION, subscriber, login.before, login.version, deadlineNanos));
+    }
+
+    /** Records a login whose leases the Raft log tracks. */
+    CompletableFuture<Void> loggedIn(RadiusPacket packet, List<Given> given, long deadlineNanos) {
+        String ip = given.isEmpty()
+                ? ""
+                : given.get(0).holding().allocation().prefix().address();
+        return put(packet, "accepted", ip, nowSeconds(), "", deadlineNanos).thenAccept(version -> {});
+    }
+
+    /** Records the end of a line's last session. */
+    CompletableFuture<Void> loggedOut(RadiusPacket stop, long deadlineNanos) {
+        return orMissing(end(stop, "", 1, deadlineNanos));
+    }
+
+    /** True if the subscriber's record shows a live session with another id. */
+    CompletableFuture<Boolean> showsAnother(RadiusPacket report) {
+        return recorded(report)
+                .thenApply(found -> found.filter(view -> !isStopped(view))
+                        .filter(view -> areNamed(view, report)
+                                ? !report.text("Acct-Session-Id")
+                                        .equals(view.fields().get("session_id"))
+                                : hasBegunBefore(view, report))
+                        .isPresent());
     }
 
     /** The gateway says that the session is there. */

@@ -57,6 +57,7 @@ public final class AllocationService {
     private final GroupFinder groups;
     private final GroupCalls groupCalls;
     private final OutlookService outlooks;
+    private final LineLeaseService lineLeases;
     private final Meters meters;
 
     public AllocationService(Ports ports) {
@@ -72,6 +73,12 @@ public final class AllocationService {
         this.groupCalls = new GroupCalls(groupPorts);
         this.outlooks = new OutlookService(groupPorts, resolver);
         this.meters = ports.meters;
+        this.lineLeases = new LineLeaseService(groupPorts, groupCalls, meters, this::measure);
+    }
+
+    /** The leases of RADIUS logins. */
+    public LineLeaseService lineLeases() {
+        return lineLeases;
     }
 
     /** What an allocate would be answered. */
@@ -174,7 +181,8 @@ public final class AllocationService {
                                                 attachment,
                                                 length,
                                                 commandId,
-                                                idempotency);
+                                                idempotency,
+                                                null);
                                         return group.isPresent()
                                                 ? groupCalls.give(group.get(), wish, deadlineNanos)
                                                 : give(poolId, wish, deadlineNanos);

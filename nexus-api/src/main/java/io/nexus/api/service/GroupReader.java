@@ -47,6 +47,27 @@ public final class GroupReader {
         return CompletableFuture.supplyAsync(() -> read(group, owner), executor);
     }
 
+    /** The subscriber's allocations and rights to return in all pools. */
+    CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    List<StoredUnit> units = new ArrayList<>();
+                    store.holdings(SubscriberHash.of(subscriber), (segment, key, value) -> {
+                        UnitRow row = UnitRow.decode(value);
+                        PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+                        if (pool != null && row.owner().subscriber().equals(subscriber)) {
+                            units.add(new StoredUnit(pool, RowKeys.unit(key), row));
+                        }
+                    });
+                    return units;
+                },
+                executor);
+    }
+
+    PoolDirectory directory() {
+        return directory;
+    }
+
     private Known read(GroupEntry group, Identity owner) {
         List<Allocation> held = new ArrayList<>();
         List<PoolEntry> rights = new ArrayList<>();

@@ -202,7 +202,7 @@ final class GroupWalk {
     }
 
     /** @param subject keeps the receipt for one allocation from answering a command about another */
-    private Command wrap(SeatCommand command, Object... subject) {
+    private Command wrap(Command command, Object... subject) {
         return pins
                 ? wish.idempotency().once(ports.router(), command, subject)
                 : wish.idempotency().withAge(ports.router(), command);

@@ -4,9 +4,11 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SeatCommand.GroupView;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.command.SeatCommand.TakeSeat;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param ip exactly this address; empty: any
  * @param prefixLength a wish, which chooses among the pools of a group; 0: none
  * @param commandId name of the command that decides
+ * @param login the RADIUS login that each step is checked against and recorded for; null for an API call
  */
 @SuppressWarnings("ArrayRecordComponent")
 record GroupWish(
@@ -29,7 +32,8 @@ record GroupWish(
         Attachment attachment,
         int prefixLength,
         long commandId,
-        Idempotency idempotency) {
+        Idempotency idempotency,
+        @Nullable LoginAttempt login) {
     /** An offer in another segment than the home stands so long until its claim is decided and confirmed. */
     private static final long UNCLAIMED_SECONDS = 30;
 
@@ -44,32 +48,39 @@ record GroupWish(
 
     /** Of a pool by itself. */
     Command command(PoolEntry pool) {
-        return isOffer
-                ? new Command.Offer(pool.instance(), owner, mac, requested(pool), ttlSeconds, attachment)
-                : new Command.Allocate(pool.instance(), owner, mac, requested(pool), type, ttlSeconds, attachment);
+        return forLogin(
+                isOffer
+                        ? new Command.Offer(pool.instance(), owner, mac, requested(pool), ttlSeconds, attachment)
+                        : new Command.Allocate(
+                                pool.instance(), owner, mac, requested(pool), type, ttlSeconds, attachment));
+    }
+
+    private Command forLogin(Command step) {
+        return login == null ? step : new SessionCommand.Login(step, login);
     }
 
     /** In a pool of the group's home. */
-    TakeSeat take(GroupView group, PoolEntry target) {
+    Command take(GroupView group, PoolEntry target) {
         return seat(group, target.instance(), target);
     }
 
     /** What there is in the home, and nothing new; an address that is asked for is of another pool. */
-    TakeSeat look(GroupView group, PoolEntry other) {
+    Command look(GroupView group, PoolEntry other) {
         return seat(group, 0, other);
     }
 
-    private TakeSeat seat(GroupView group, int target, PoolEntry asked) {
-        return new TakeSeat(group, target, isOffer, owner, mac, requested(asked), type, ttlSeconds, attachment);
+    private Command seat(GroupView group, int target, PoolEntry asked) {
+        return forLogin(
+                new TakeSeat(group, target, isOffer, owner, mac, requested(asked), type, ttlSeconds, attachment));
     }
 
     /** In a pool of another segment, to be claimed. */
-    Command.Offer unclaimed(PoolEntry pool) {
-        return new Command.Offer(pool.instance(), owner, mac, requested(pool), UNCLAIMED_SECONDS, attachment);
+    Command unclaimed(PoolEntry pool) {
+        return forLogin(new Command.Offer(pool.instance(), owner, mac, requested(pool), UNCLAIMED_SECONDS, attachment));
     }
 
-    KeepSeat keep(PoolEntry pool, int generation, boolean mayReturn, long returnId) {
-        return new KeepSeat(
-                pool.instance(), generation, mayReturn, returnId, isOffer, owner, mac, type, ttlSeconds, attachment);
+    Command keep(PoolEntry pool, int generation, boolean mayReturn, long returnId) {
+        return forLogin(new KeepSeat(
+                pool.instance(), generation, mayReturn, returnId, isOffer, owner, mac, type, ttlSeconds, attachment));
     }
 }

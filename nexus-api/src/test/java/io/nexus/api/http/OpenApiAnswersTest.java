@@ -241,6 +241,7 @@ final class OpenApiAnswersTest {
         String packet = "{\"User-Name\":{\"type\":\"string\",\"value\":[\"r\"]},\"NAS-Identifier\":\"bng\"";
         post("/api/v1/radius/access?pool_id=p", packet + "}");
         post("/api/v1/radius/access", packet + "}");
+        post("/api/v1/radius/access?unmanaged=accept", packet + "}");
         post("/api/v1/radius/accounting", packet + ",\"Acct-Status-Type\":\"Stop\"}");
         post("/api/v1/radius/accounting", packet + "}");
     }

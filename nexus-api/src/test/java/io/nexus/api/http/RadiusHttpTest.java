@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.http.HttpFixture.Answer;
-import io.nexus.statemachine.command.Command;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -223,15 +222,13 @@ final class RadiusHttpTest {
 
     @Test
     void gatewayThatRestarts_isReleasedInEveryPool() {
-        http.cluster.router.drainSubmitted();
+        access("", packet(JANE));
+        http.cluster.passSeconds(1);
+        assertThat(held(JANE)).isEqualTo(3);
 
         assertThat(report("Accounting-On", "").status()).isEqualTo(204);
 
-        assertThat(http.cluster.router.drainSubmitted())
-                .hasSize(3)
-                .allMatch(command -> command instanceof Command.ReleaseGateway release
-                        && release.gateway().equals("bng-1")
-                        && !release.isOfEverything());
+        assertThat(held(JANE)).isZero();
     }
 
     @Test

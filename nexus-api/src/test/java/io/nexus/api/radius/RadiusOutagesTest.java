@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.RecordKind;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -26,6 +27,7 @@ class RadiusOutagesTest {
 
     @BeforeEach
     void createPools() {
+        cluster.router.featureLevel(FeatureLevel.BASE);
         node.createPool("v4", "10.0.0.0/24", 0);
         node.createPool("few", "10.1.0.0/30", 900);
         node.createPool("fewer", "10.2.0.0/30", 0);

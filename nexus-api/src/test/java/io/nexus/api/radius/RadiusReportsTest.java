@@ -8,6 +8,7 @@ import io.nexus.api.service.RecordKind;
 import io.nexus.api.service.Requests;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ class RadiusReportsTest {
 
     @BeforeEach
     void createPools() {
+        cluster.router.featureLevel(FeatureLevel.BASE);
         node.createPool("v4", "10.0.0.0/24", 0);
         node.createPool("short", "10.1.0.0/24", 900);
         node.createPool("tiny", "10.2.0.0/30", 0);

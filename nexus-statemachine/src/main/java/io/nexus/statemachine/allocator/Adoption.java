@@ -94,11 +94,20 @@ final class Adoption {
                 || (PERSONAL.contains(command.getClass())
                         && hasNothing(draft, pools, Subject.allOf(command).get(0)))
                 || (command instanceof TakeSeat take && hasNothing(draft, pools, take));
-        return waits
-                ? Rejected.because(
-                        Reason.SEGMENT_RECOVERING,
-                        "the segment was rebuilt, and it is not settled yet who has what: try again")
-                : restored.refusal(command, draft, pools);
+        return waits ? unsettled() : restored.refusal(command, draft, pools);
+    }
+
+    /** Why a command that needs all of the pool's leases has to wait; null if it need not. */
+    @Nullable
+    Rejected refusalOfPool(int instance) {
+        RecoveryRow now = row;
+        return now == null || now.settled() ? restored.refusalOfPool(instance) : unsettled();
+    }
+
+    private static Rejected unsettled() {
+        return Rejected.because(
+                Reason.SEGMENT_RECOVERING,
+                "the segment was rebuilt, and it is not settled yet who has what: try again");
     }
 
     private static boolean hasNothing(StepDraft draft, Map<Integer, PoolState> pools, TakeSeat take) {
@@ -256,7 +265,8 @@ final class Adoption {
                 theirs.stage(),
                 theirs.attachment(),
                 attachedAtMillis,
-                theirs.leaseMillis());
+                theirs.leaseMillis(),
+                theirs.usage());
     }
 
     /**

@@ -117,6 +117,7 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
                 stage,
                 where,
                 where.equals(row.attachment()) ? row.attachedAtMillis() : clockMillis,
-                deadline == row.expiresAtMillis() ? row.leaseMillis() : leaseMillis);
+                deadline == row.expiresAtMillis() ? row.leaseMillis() : leaseMillis,
+                row.usage());
     }
 }

@@ -32,6 +32,7 @@ final class PoolState {
     private final Reservations reservations = new Reservations();
     private final RoaringBitmap reserved = new RoaringBitmap();
     private final GatewaySessions sessions = new GatewaySessions();
+    private final BngIndex bngs = new BngIndex();
     private long allocated;
     private boolean sealed;
     private int floor;
@@ -109,6 +110,10 @@ final class PoolState {
     /** Which of what is allocated was given through which gateway. */
     GatewaySessions sessions() {
         return sessions;
+    }
+
+    BngIndex bngs() {
+        return bngs;
     }
 
     boolean isAllocated(long unit) {
@@ -273,6 +278,7 @@ final class PoolState {
         given.add((int) unit);
         allocated++;
         sessions.changed(unit, null, row);
+        bngs.changed(unit, null, row);
     }
 
     /** A row of what is left of an allocation that was found at the start. */

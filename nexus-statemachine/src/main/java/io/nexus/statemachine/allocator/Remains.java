@@ -52,6 +52,19 @@ public final class Remains {
     }
 
     private static @Nullable FormerRow released(PoolTerms terms, AllocationRow row, End end) {
+        long foreignMillis = row.usage().foreignUseUntilMillis() - end.atMillis;
+        if (foreignMillis > 0) { // another line reports this address, so nobody else may get it
+            long restMillis = Math.max(foreignMillis, terms.quarantineSeconds() * MILLIS_PER_SECOND);
+            return new FormerRow(
+                    Kind.DECLINED,
+                    row.owner(),
+                    row.causalLength() + 1,
+                    end.incarnation,
+                    end.seq,
+                    end.atMillis,
+                    0,
+                    restMillis);
+        }
         boolean isRemembered =
                 terms.holdSeconds() > 0 || terms.quarantineSeconds() > 0 || terms.policy() == AllocPolicy.LRU;
         if (!isRemembered || row.stage() == Stage.OFFERED) {

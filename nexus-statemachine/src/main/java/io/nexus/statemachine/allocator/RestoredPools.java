@@ -95,9 +95,17 @@ final class RestoredPools {
             boolean isOfSomebody = subject.owner() != null || subject.prefix() != null;
             isAbout |= isOfSomebody && filling.contains(subject.instance());
         }
-        return isAbout
-                ? Rejected.because(Reason.SEGMENT_RECOVERING, "the pool is coming back from a backup: try again")
-                : null;
+        return isAbout ? restoring() : null;
+    }
+
+    /** Null unless the pool's leases are still being restored. */
+    @Nullable
+    Rejected refusalOfPool(int instance) {
+        return filling.contains(instance) ? restoring() : null;
+    }
+
+    private static Rejected restoring() {
+        return Rejected.because(Reason.SEGMENT_RECOVERING, "the pool is coming back from a backup: try again");
     }
 
     /** The rows' changes in this batch. */

@@ -10,6 +10,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.Outcome.Replayed;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.command.SeatCommand.TakeSeat;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
@@ -41,7 +42,8 @@ final class SegmentDeduplicator {
     /** @param engine applies a command that is not a wrapper */
     Outcome decide(long commandId, Command command, Function<Command, Outcome> engine) {
         if (command instanceof Retry retry) {
-            return retry.ageMillis() < windowMillis || isKnown(commandId, DedupCommand.unwrap(retry))
+            return retry.ageMillis() < windowMillis
+                            || isKnown(commandId, SessionCommand.Login.unwrap(DedupCommand.unwrap(retry)))
                     ? decide(commandId, retry.command(), engine)
                     : Receipt.expired(retry.ageMillis(), windowMillis);
         }

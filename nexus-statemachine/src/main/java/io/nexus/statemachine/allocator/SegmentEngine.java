@@ -10,6 +10,7 @@ import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.Engine;
@@ -218,6 +219,9 @@ public final class SegmentEngine implements Engine {
         private final SeatBook seatBook;
         private final GroupSeats seats;
         private final SegmentDeduplicator deduplicator;
+        private final LoginHandler logins;
+        private final ReportHandler.Context reports;
+        private final BngRestartHandler restarts;
 
         Turn(Rows stored, StepDraft draft) {
             this.draft = draft;
@@ -232,16 +236,22 @@ public final class SegmentEngine implements Engine {
             seatBook = new SeatBook(stored);
             seats = new GroupSeats(pools, seatBook, draft, replays, grants, renewals, endings);
             deduplicator = new SegmentDeduplicator(pools, draft, replays, recent.windowMillis(clockMillis));
+            LeaseUsageWriter usages = new LeaseUsageWriter(draft, replays);
+            logins = new LoginHandler(pools, draft, releases, usages);
+            reports = new ReportHandler.Context(
+                    draft, replays, releases, renewals, usages, new AddressReclaimer(draft, grants), adoption);
+            restarts = new BngRestartHandler(draft, releases, usages);
         }
 
         Outcome decide(long commandId, Command proposed) {
             Command command = DedupCommand.unwrap(proposed);
+            Command step = SessionCommand.Login.unwrap(command);
             if (!cutOff.isEmpty()) { // first of all: what is over must not pass for something that its owner has
-                for (Subject subject : Subject.allOf(command)) {
+                for (Subject subject : Subject.allOf(step)) {
                     releases.settle(subject, pools.get(subject.instance()));
                 }
             }
-            Command asked = command instanceof Command.Foresee foresee ? foresee.wish() : command;
+            Command asked = command instanceof Command.Foresee foresee ? foresee.wish() : step;
             Rejected waits = adoption.refusal(asked, draft, pools);
             if (waits != null) {
                 return waits;
@@ -280,6 +290,8 @@ public final class SegmentEngine implements Engine {
                 return releases.finish(finish, pools.get(finish.instance()));
             } else if (command instanceof SeatCommand seat) {
                 return seats.decide(commandId, seat);
+            } else if (command instanceof SessionCommand session) {
+                return decideSession(commandId, session);
             } else if (command instanceof DedupCommand.Pin pin) {
                 return new Outcome.Pinned(pin.targets());
             } else if (command instanceof Command.Tick) {
@@ -305,6 +317,26 @@ public final class SegmentEngine implements Engine {
                     "%s is not for segment %d",
                     command.getClass().getSimpleName(),
                     segment);
+        }
+
+        private Outcome decideSession(long commandId, SessionCommand command) {
+            if (command instanceof SessionCommand.Login login) {
+                return logins.login(login, step -> decideSettled(commandId, step));
+            } else if (command instanceof SessionCommand.RollBackLogin rollback) {
+                return logins.rollBack(rollback);
+            } else if (command instanceof SessionCommand.Report report) {
+                return ReportHandler.apply(reports, commandId, report, pools.get(report.instance()));
+            }
+            int instance = command instanceof SessionCommand.FindBngs find
+                    ? find.instance()
+                    : ((SessionCommand.EndBngSessions) command).instance();
+            Rejected waits = adoption.refusalOfPool(instance);
+            if (waits != null) {
+                return waits;
+            }
+            return command instanceof SessionCommand.FindBngs find
+                    ? restarts.find(find, pools.get(instance))
+                    : restarts.end((SessionCommand.EndBngSessions) command, pools.get(instance));
         }
 
         private Outcome openPool(PoolEntry entry) {

@@ -13,6 +13,7 @@ import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,26 @@ final class StepDraft implements AutoCloseable {
                     counts && AllocationRow.decode(value).owner().subscriber().equals(subscriber) ? 1 : 0;
         });
         return count[0];
+    }
+
+    /** The subscriber's allocations and rights to return in the pool, under any DUID and IAID, in order of their units. */
+    List<Held> rowsOf(PoolState pool, String subscriber) {
+        long hash = SubscriberHash.of(subscriber);
+        List<Held> found = new ArrayList<>(changedByOwner.getOrDefault(hash, List.of()));
+        holders.holdings(hash, (key, value) -> {
+            if (RowKeys.instance(key) == pool.instance() && !changed.containsKey(id(pool, RowKeys.unit(key)))) {
+                found.add(stored(pool, RowKeys.unit(key), value.clone(), UnitRow.decode(value)));
+            }
+        });
+        found.removeIf(held -> {
+            UnitRow row = held.now();
+            return held.pool() != pool
+                    || row == null
+                    || !row.owner().subscriber().equals(subscriber)
+                    || !isOf(row, row.owner());
+        });
+        found.sort(Comparator.comparingLong(Held::unit));
+        return found;
     }
 
     /** What this batch gave through the gateway, or renewed, and nobody has given back since. */
@@ -299,6 +320,7 @@ final class StepDraft implements AutoCloseable {
 
     private void change(Held held, @Nullable UnitRow row) {
         held.pool().sessions().changed(held.unit(), held.now(), row);
+        held.pool().bngs().changed(held.unit(), held.now(), row);
         if (changed.putIfAbsent(id(held.pool(), held.unit()), held) == null) {
             changedInOrder.add(held);
         }

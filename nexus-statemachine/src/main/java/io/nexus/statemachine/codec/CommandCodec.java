@@ -24,6 +24,7 @@ import io.nexus.statemachine.command.Command.Tick;
 import io.nexus.statemachine.command.Command.Unreserve;
 import io.nexus.statemachine.command.Command.UpdatePool;
 import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
@@ -77,6 +78,8 @@ public final class CommandCodec {
             EndingCodec.write(writer, release);
         } else if (command instanceof DedupCommand dedup) {
             DedupCodec.write(writer, dedup);
+        } else if (command instanceof SessionCommand session) {
+            SessionCommandCodec.write(writer, session);
         } else if (RecoveryCodec.handles(command)) {
             RecoveryCodec.write(writer, command);
         } else if (isLifeOfAnAddress(command)) {
@@ -172,6 +175,11 @@ public final class CommandCodec {
     static Command read(int type, ByteReader reader) {
         return switch (type) {
             case DedupCodec.ONCE, DedupCodec.RETRY, DedupCodec.PIN -> DedupCodec.read(type, reader);
+            case SessionCommandCodec.LOGIN,
+                    SessionCommandCodec.ROLL_BACK_LOGIN,
+                    SessionCommandCodec.REPORT,
+                    SessionCommandCodec.FIND_BNGS,
+                    SessionCommandCodec.END_BNG_SESSIONS -> SessionCommandCodec.read(type, reader);
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));
             case SEAL_POOL -> new SealPool(reader.vint31());
             case ALLOCATE -> readAllocate(reader);

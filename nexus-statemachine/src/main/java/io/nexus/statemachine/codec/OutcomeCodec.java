@@ -26,6 +26,8 @@ public final class OutcomeCodec {
     private static final int RELEASED_PART = 32;
     private static final int REPLAYED = 70;
     private static final int PINNED = 72;
+    private static final int REPORTED = 100;
+    private static final int BNGS_FOUND = 101;
 
     private OutcomeCodec() {}
 
@@ -53,6 +55,10 @@ public final class OutcomeCodec {
             write(writer.u8(REPLAYED), replayed.first());
         } else if (outcome instanceof Outcome.Pinned pinned) {
             DedupCodec.writeTargets(writer.u8(PINNED), pinned.targets());
+        } else if (outcome instanceof Outcome.Reported reported) {
+            SessionOutcomeCodec.write(writer.u8(REPORTED), reported);
+        } else if (outcome instanceof Outcome.BngsFound found) {
+            ListCodec.write(writer.u8(BNGS_FOUND), found.bngs(), LeaseUsageCodec::writeBng);
         } else if (outcome instanceof Outcome.Restored restored) {
             RestoreCodec.writeOutcome(writer.u8(RESTORED), restored);
         } else {
@@ -68,6 +74,8 @@ public final class OutcomeCodec {
     private static Outcome read(int type, ByteReader reader) {
         return switch (type) {
             case PINNED -> new Outcome.Pinned(DedupCodec.readTargets(reader));
+            case REPORTED -> SessionOutcomeCodec.read(reader);
+            case BNGS_FOUND -> new Outcome.BngsFound(ListCodec.read(reader, 1, LeaseUsageCodec::readBng));
             case ACCEPTED -> readAccepted(reader, false);
             case ACCEPTED_COUNT -> readAccepted(reader, true);
             case REJECTED -> readRejected(reader);
@@ -112,7 +120,7 @@ public final class OutcomeCodec {
         return new Accepted(changed, allocations, pool, count);
     }
 
-    private static void writeRejected(ByteWriter writer, Rejected rejected) {
+    static void writeRejected(ByteWriter writer, Rejected rejected) {
         String field = rejected.field();
         writer.u8(rejected.reason().code()).bool(field != null);
         if (field != null) {
@@ -121,7 +129,7 @@ public final class OutcomeCodec {
         writer.string(rejected.detail());
     }
 
-    private static Rejected readRejected(ByteReader reader) {
+    static Rejected readRejected(ByteReader reader) {
         Reason reason = Reason.ofCode(reader.u8());
         String field = reader.bool() ? reader.string() : null;
         return new Rejected(reason, field, reader.string());

@@ -64,6 +64,7 @@ public sealed interface DedupCommand extends Command.Further {
         public static boolean dependsOnWindow(Command command) {
             return command instanceof Once
                     || command instanceof Retry
+                    || command instanceof SessionCommand
                     || command instanceof Command.Allocate
                     || command instanceof Command.Offer
                     || command instanceof Command.Release

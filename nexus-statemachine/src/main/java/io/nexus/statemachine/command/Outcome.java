@@ -1,8 +1,11 @@
 package io.nexus.statemachine.command;
 
+import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
+import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeftOut;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -66,6 +69,30 @@ public sealed interface Outcome {
      * @param nextUnit where the next part begins; 0: this was the last
      */
     record ReleasedPart(long count, long nextUnit) implements Outcome {}
+
+    /**
+     * The answer to {@link SessionCommand.Report}.
+     *
+     * @param isLate the session had stopped before this report
+     * @param refusal why an address in the report is not the session's; the rest of the report was applied all the same
+     */
+    record Reported(
+            List<LeaseMatch> matches,
+            List<AddressConflict> conflicts,
+            boolean isLate,
+            @Nullable Rejected refusal) implements Outcome {
+        public Reported {
+            matches = List.copyOf(matches);
+            conflicts = List.copyOf(conflicts);
+        }
+    }
+
+    /** The answer to {@link SessionCommand.FindBngs}. */
+    record BngsFound(List<Bng> bngs) implements Outcome {
+        public BngsFound {
+            bngs = List.copyOf(bngs);
+        }
+    }
 
     /** The answer to {@link DedupCommand.Pin}. */
     record Pinned(List<Long> targets) implements Outcome {

@@ -2,11 +2,13 @@ package io.nexus.statemachine.rows;
 
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.codec.LeaseUsageCodec;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Stage;
@@ -25,11 +27,11 @@ import io.nexus.statemachine.model.Stage;
  * +------------------------+-----+--------------+------------------++--------------------------------+
  * | allocated at: vint           | renewed - allocated: vint        | [expires - renewed: vint]      |
  * +------------------------------+---+------------------------------+--------------------------------+
- * | versions 3 and 4: attached - allocated: vint | version 4: lease time: vint |
- * +----------------------------------------------+-----------------------------+
+ * | from version 3: attached - allocated: vint | from version 4: lease time: vint | version 5: {@link LeaseUsageCodec} |
+ * +--------------------------------------------+----------------------------------+------------------------------------+
  * flags: bits 0-1 {@link AllocType} code, bit 2 has mac, bit 3 has duid, bit 4 has iaid, bits 5-6 {@link Stage}:
  * 0 given, 1 offered, 3 offered to its last owner, 2 to whom it was kept; bit 7 has gateway and circuit. Times in ms. Version 3 is of those that moved,
- * version 4 of those whose last renewal left the deadline as it was.
+ * version 4 of those whose last renewal left the deadline as it was. Version 5 has RADIUS sessions and needs feature level 1.
  * </pre>
  *
  * @param causalLength odd
@@ -40,6 +42,7 @@ import io.nexus.statemachine.model.Stage;
  * @param expiresAtMillis deadline of the lease or offer, not before renewedAtMillis; 0 if and only if permanent
  * @param attachedAtMillis since when it is attached there; allocatedAtMillis unless it moved
  * @param leaseMillis for how long it was given when it got its deadline; 0 if permanent
+ * @param usage the access line and the RADIUS sessions that use it
  */
 @SuppressWarnings("ArrayRecordComponent") // mac: compared by content only in tests
 public record AllocationRow(
@@ -56,7 +59,8 @@ public record AllocationRow(
         Stage stage,
         Attachment attachment,
         long attachedAtMillis,
-        long leaseMillis)
+        long leaseMillis,
+        LeaseUsage usage)
         implements UnitRow {
     private static final int HAS_MAC = 0x04;
     private static final int HAS_DUID = 0x08;
@@ -125,6 +129,60 @@ public record AllocationRow(
                 attachment,
                 allocatedAtMillis,
                 left(renewedAtMillis, expiresAtMillis));
+    }
+
+    /** An allocation without RADIUS sessions. */
+    public AllocationRow(
+            AllocType type,
+            int causalLength,
+            int incarnation,
+            long seq,
+            long commandId,
+            Identity owner,
+            byte[] mac,
+            long allocatedAtMillis,
+            long renewedAtMillis,
+            long expiresAtMillis,
+            Stage stage,
+            Attachment attachment,
+            long attachedAtMillis,
+            long leaseMillis) {
+        this(
+                type,
+                causalLength,
+                incarnation,
+                seq,
+                commandId,
+                owner,
+                mac,
+                allocatedAtMillis,
+                renewedAtMillis,
+                expiresAtMillis,
+                stage,
+                attachment,
+                attachedAtMillis,
+                leaseMillis,
+                LeaseUsage.NONE);
+    }
+
+    /** The same allocation with other sessions, as changed by this step. */
+    public AllocationRow withUsage(LeaseUsage next, int stepIncarnation, long stepSeq) {
+        return new AllocationRow(
+                type,
+                causalLength,
+                stepIncarnation,
+                stepSeq,
+                commandId,
+                owner,
+                mac,
+                allocatedAtMillis,
+                renewedAtMillis,
+                expiresAtMillis,
+                stage,
+                attachment,
+                attachedAtMillis,
+                leaseMillis,
+                next);
     }
 
     public AllocationRow {
@@ -209,14 +267,20 @@ public record AllocationRow(
         if (version != VERSION) {
             out.vint(attachedAtMillis - allocatedAtMillis);
         }
-        if (version == VERSION_KEPT) {
+        if (version >= VERSION_KEPT) {
             out.vint(leaseMillis);
+        }
+        if (version == VERSION_SESSIONS) {
+            LeaseUsageCodec.write(out, usage);
         }
         return out.toByteArray();
     }
 
     /** The one that says the least. */
     private int version() {
+        if (!usage.isNone()) {
+            return VERSION_SESSIONS;
+        }
         if (leaseMillis != left(renewedAtMillis, expiresAtMillis)) {
             return VERSION_KEPT;
         }
@@ -243,7 +307,8 @@ public record AllocationRow(
         AllocType type = AllocType.ofCode(flags & TYPE_MASK);
         long expiresAt = type == AllocType.PERMANENT ? 0 : renewedAt + in.vint();
         long attachedAt = allocatedAt + (version == VERSION ? 0 : in.vint());
-        long lease = version == VERSION_KEPT ? in.vint() : left(renewedAt, expiresAt);
+        long lease = version >= VERSION_KEPT ? in.vint() : left(renewedAt, expiresAt);
+        LeaseUsage usage = version == VERSION_SESSIONS ? LeaseUsageCodec.read(in) : LeaseUsage.NONE;
         in.end();
         return new AllocationRow(
                 type,
@@ -259,12 +324,13 @@ public record AllocationRow(
                 stage(flags),
                 attachment,
                 attachedAt,
-                lease);
+                lease,
+                usage);
     }
 
     private static int version(ByteReader in) {
         int version = in.u8();
-        if (version < VERSION || version > VERSION_KEPT) {
+        if (version < VERSION || version > VERSION_SESSIONS) {
             throw in.malformed("allocation row of unknown version " + version);
         }
         return version;

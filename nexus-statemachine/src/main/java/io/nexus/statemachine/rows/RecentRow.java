@@ -35,7 +35,7 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
     private static final int COUNTED = 5;
     private static final int ANSWERED = 6;
     private static final int ENTRY_BYTES_MIN = 4;
-    private static final int ROW_BYTES_MAX = 1024;
+    private static final int ROW_BYTES_MAX = 16_384;
 
     public RecentRow {
         entries = List.copyOf(entries);

@@ -23,6 +23,8 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     int VERSION_MOVED = 3;
     /** Of a lease that was renewed for less than was left of it. */
     int VERSION_KEPT = 4;
+    /** Of a lease with an access line or RADIUS sessions. */
+    int VERSION_SESSIONS = 5;
 
     int TYPE_MASK = 0x03;
     int HAS_ATTACHMENT = 0x80;
@@ -44,7 +46,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     static byte[] subscriberBytes(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_KEPT) {
+        if (version < VERSION || version > VERSION_SESSIONS) {
             throw in.malformed("row of a unit of unknown version " + version);
         }
         in.u8();

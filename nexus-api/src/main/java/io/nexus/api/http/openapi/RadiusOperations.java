@@ -27,6 +27,12 @@ final class RadiusOperations {
                 "POST /api/v1/radius/access",
                 packet("radiusAccess", "Give whoever is let in addresses, for the Access-Accept")
                         .query("pool_id", text(), "pools and groups, with commas; missing: those of the realm's ISP")
+                        .query("space", text(), "address space of static addresses; missing: that of the pools")
+                        .query("unmanaged", oneOf("accept", "reject"), "a user without pools; default: reject")
+                        .query("class", flag(), "add a Class attribute; default: true")
+                        .query("second_line", oneOf("allow", "reject"), "missing: the ISP's policy")
+                        .query("partial_login", oneOf("reject", "admit"), "missing: the ISP's policy")
+                        .empty(204, "with unmanaged=accept: Nexus has nothing to add")
                         .json(200, "attributes of the reply", byName(attribute()))
                         .fails(ApiOperations.GRANTS)
                         .decided());
@@ -44,6 +50,7 @@ final class RadiusOperations {
         return new Operation(RADIUS, id, summary)
                 .query("subscriber_id", text(), "missing: User-Name")
                 .query("gateway_id", text(), "missing: NAS-Identifier, else the NAS' address")
+                .query("source", text(), "the source address of the RADIUS packet")
                 .takes(byName(anything()).put("description", "attributes: values, or objects with a list \"value\""));
     }
 

@@ -7,13 +7,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gateways that restarted, or are about to: their sessions are over. A report is repeated until it is answered, and the
+ * BNG restarts at feature level 0; {@link BngRestarts} replaces this class once the upgrade is finalized.
+ *
+ * <p>Gateways that restarted, or are about to: their sessions are over. A report is repeated until it is answered, and the
  * gateway has new sessions by then, so what counts is when it restarted: Acct-Delay-Time says so, from the time when the
  * RADIUS server got the report, which asks one node after the other. For a gateway that does not send that, or sends the
  * same packet with 0 again, it is the time of the first report, which this node remembers until it has done what was asked.
  * Thread-safe, never blocks.
  */
-final class RadiusRestarts {
+final class BaseLevelRestarts {
     /** More than one second of Acct-Delay-Time may be, and what clocks of nodes differ. */
     private static final long SLACK_MILLIS = 5_000;
     /** Whoever reports nothing for so long reports another restart. */
@@ -33,7 +35,7 @@ final class RadiusRestarts {
                 }
             };
 
-    RadiusRestarts(GatewayService gateways, InstantSource clock) {
+    BaseLevelRestarts(GatewayService gateways, InstantSource clock) {
         this.gateways = gateways;
         this.clock = clock;
     }

@@ -1,0 +1,78 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/** The units of one pool that have a session at each BNG. Derived from the rows; single-threaded. */
+final class BngIndex {
+    private static final long UNIT_MAX = 0xffff_ffffL;
+
+    private final Map<Bng, RoaringBitmap> units = new HashMap<>();
+
+    void changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
+        List<Bng> was = bngsOf(before);
+        List<Bng> is = bngsOf(after);
+        if (was.equals(is)) {
+            return;
+        }
+        for (Bng bng : was) {
+            units.computeIfPresent(bng, (key, ofBng) -> {
+                ofBng.remove((int) unit);
+                return ofBng.isEmpty() ? null : ofBng;
+            });
+        }
+        is.forEach(bng -> units.computeIfAbsent(bng, key -> new RoaringBitmap()).add((int) unit));
+    }
+
+    /** The BNGs that share an attribute with this one. The closest come first, so the limit drops only further evidence. */
+    List<Bng> like(Bng reported, int max) {
+        return units.keySet().stream()
+                .filter(reported::sharesAttributeWith)
+                .sorted(Comparator.comparing((Bng bng) -> !bng.isIdenticalTo(reported))
+                        .thenComparing(bng -> !bng.mayBeSenderOf(reported))
+                        .thenComparing(Comparator.naturalOrder()))
+                .limit(max)
+                .toList();
+    }
+
+    /** The first units with a session at the BNG, from one on. */
+    List<Long> from(Bng bng, long unit, int max) {
+        List<Long> found = new ArrayList<>();
+        RoaringBitmap ofBng = units.get(bng);
+        if (ofBng != null && unit <= UNIT_MAX) {
+            PeekableIntIterator each = ofBng.getIntIterator();
+            each.advanceIfNeeded((int) unit);
+            while (found.size() < max && each.hasNext()) {
+                found.add(Integer.toUnsignedLong(each.next()));
+            }
+        }
+        return found;
+    }
+
+    /** Placeholders are left out: they do not say reliably at which BNG their sessions are. */
+    static boolean isIndexed(AccountingSession session) {
+        return session.state() != State.INHERITED && session.state() != State.OVERFLOW;
+    }
+
+    private static List<Bng> bngsOf(@Nullable UnitRow row) {
+        if (!(row instanceof AllocationRow lease) || lease.usage().sessions().isEmpty()) {
+            return List.of();
+        }
+        return lease.usage().sessions().stream()
+                .filter(BngIndex::isIndexed)
+                .map(AccountingSession::bng)
+                .distinct()
+                .toList();
+    }
+}

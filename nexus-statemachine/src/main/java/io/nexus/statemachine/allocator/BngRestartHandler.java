@@ -1,0 +1,83 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
+import io.nexus.statemachine.command.SessionCommand.FindBngs;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Ends the sessions of a BNG that sent Accounting-On or Accounting-Off. Lives for one batch. */
+final class BngRestartHandler {
+    /** Bounds the size of a batch's change set, and how long other requests wait behind it. */
+    private static final int UNITS_PER_BATCH = 1_024;
+
+    private static final int BNGS_MAX = 256;
+
+    private final StepDraft draft;
+    private final GatewayReleases releases;
+    private final LeaseUsageWriter writer;
+    private int visited;
+
+    BngRestartHandler(StepDraft draft, GatewayReleases releases, LeaseUsageWriter writer) {
+        this.draft = draft;
+        this.releases = releases;
+        this.writer = writer;
+    }
+
+    Outcome find(FindBngs command, @Nullable PoolState pool) {
+        return pool == null
+                ? Refusals.unknownPool(command.instance())
+                : new Outcome.BngsFound(pool.bngs().like(command.like(), BNGS_MAX));
+    }
+
+    Outcome end(EndBngSessions command, @Nullable PoolState pool) {
+        if (pool == null) {
+            return Refusals.unknownPool(command.instance());
+        }
+        int room = Math.max(1, UNITS_PER_BATCH - visited);
+        List<Long> units = command.isUnbound()
+                ? pool.sessions().from(command.bng().name(), command.fromUnit(), room)
+                : pool.bngs().from(command.bng(), command.fromUnit(), room);
+        visited += units.size();
+        long ended = 0;
+        for (long unit : units) {
+            Held lease = draft.at(pool, unit);
+            if (!releases.settle(lease)) {
+                ended += (command.isUnbound() ? endUnbound(lease, command) : endSessions(lease, command)) ? 1 : 0;
+            }
+        }
+        return new Outcome.ReleasedPart(ended, units.size() < room ? 0 : units.get(room - 1) + 1);
+    }
+
+    private boolean endUnbound(Held lease, EndBngSessions command) {
+        AllocationRow row = lease.row();
+        boolean ends = row.usage().binding() == null
+                && row.type() != AllocType.PERMANENT
+                && row.renewedAtMillis() < command.restartedAtMillis();
+        if (ends) {
+            writer.end(lease, EndReason.GATEWAY_RELEASED);
+        }
+        return ends;
+    }
+
+    private boolean endSessions(Held lease, EndBngSessions command) {
+        SessionList sessions = new SessionList(lease.row(), draft.clockMillis());
+        boolean endsOwnSession = sessions
+                .take(session -> BngIndex.isIndexed(session)
+                        && session.bng().equals(command.bng())
+                        && session.seenAtMillis() < command.restartedAtMillis())
+                .stream()
+                .anyMatch(session -> session.state() != State.FOREIGN);
+        if (endsOwnSession) { // the ended session confirms at which BNG the unrecorded ones were
+            sessions.take(session -> session.state() == State.INHERITED
+                    && session.isAt(command.bng())
+                    && session.seenAtMillis() < command.restartedAtMillis());
+        }
+        writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
+        return endsOwnSession && writer.endIfUnused(lease, EndReason.GATEWAY_RELEASED);
+    }
+}

@@ -1,0 +1,48 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.rows.AllocationRow;
+
+/** Writes changed sessions into a lease's row, and ends the lease when its last session is gone. Lives for one batch. */
+record LeaseUsageWriter(StepDraft draft, Replays replays) {
+    void write(Held lease, LeaseUsage usage) {
+        if (!usage.equals(lease.row().usage())) {
+            draft.replace(lease, lease.row().withUsage(usage, draft.incarnation(), draft.seq()));
+        }
+    }
+
+    /** Returns true if the lease ended. */
+    boolean endIfUnused(Held lease, EndReason reason) {
+        if (!mayEnd(lease.row())) {
+            return false;
+        }
+        end(lease, reason);
+        return true;
+    }
+
+    void end(Held lease, EndReason reason) {
+        replays.rememberEnd(lease, draft.clockMillis());
+        draft.end(lease, Remains.released(lease, draft.clockMillis(), draft), reason);
+    }
+
+    /** Frees an address that no BNG was ever given, so it needs neither a hold nor a quarantine. */
+    void discardIfUnused(Held lease) {
+        if (lease.row().usage().foreignUseUntilMillis() != 0) {
+            endIfUnused(lease, EndReason.UNCONFIRMED);
+        } else if (mayEnd(lease.row())) {
+            replays.rememberEnd(lease, draft.clockMillis());
+            draft.end(lease, null, EndReason.UNCONFIRMED);
+        }
+    }
+
+    /** A permanent allocation stays, and so does a lease that an API call has moved to another gateway. */
+    private boolean mayEnd(AllocationRow row) {
+        LeaseUsage.Binding binding = row.usage().binding();
+        return binding != null
+                && binding.isAt(row.attachment().gateway())
+                && row.type() != AllocType.PERMANENT
+                && !row.usage().isInUse(draft.clockMillis());
+    }
+}

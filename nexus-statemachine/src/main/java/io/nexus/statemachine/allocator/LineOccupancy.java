@@ -1,0 +1,80 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.List;
+
+/** Who uses a lease of the subscriber, from the view of a new login. The engine decides by it; a node uses it as a hint. */
+public enum LineOccupancy {
+    /** No session uses the lease, so any line may take it. */
+    VACANT,
+    SAME_LINE,
+    OTHER_LINE;
+
+    /** Compares the lease with a login and its attachment. */
+    public static LineOccupancy of(AllocationRow lease, LoginAttempt login, Attachment attachment, long nowMillis) {
+        LeaseUsage usage = lease.usage();
+        LeaseUsage.Binding binding = usage.binding();
+        if (binding == null) {
+            if (!mayHaveUnrecordedSession(lease)) {
+                return VACANT;
+            }
+            return isUnboundLine(lease, login, attachment) ? SAME_LINE : OTHER_LINE;
+        }
+        if (!usage.isInUse(nowMillis)) {
+            return VACANT;
+        }
+        List<AccountingSession> users = usage.sessions().stream()
+                .filter(session -> session.state() != State.FOREIGN && !session.hasLapsed(nowMillis))
+                .toList();
+        boolean isSameBng = users.stream()
+                .anyMatch(session -> session.state() == State.INHERITED
+                        ? session.isAt(login.bng())
+                        : session.bng().mayBeSenderOf(login.bng()));
+        boolean isSame =
+                binding.line().isRedialledBy(login.line(), isSameBng) || (isSameBng && isBareRepetition(login, users));
+        return isSame ? SAME_LINE : OTHER_LINE;
+    }
+
+    /** True for a lease that a BNG obtained at feature level 0 or through the API. */
+    static boolean mayHaveUnrecordedSession(AllocationRow lease) {
+        return lease.usage().binding() == null
+                && lease.type() != AllocType.PERMANENT
+                && !lease.attachment().gateway().isEmpty();
+    }
+
+    /** The row's MAC address in the form of {@link AccessLine#mac}. */
+    static long mac(AllocationRow lease) {
+        long mac = 0;
+        for (byte octet : lease.mac()) {
+            mac = mac << Byte.SIZE | (octet & 0xff);
+        }
+        return mac;
+    }
+
+    /** A request that identifies neither line nor session counts as a repetition until a session has started. */
+    private static boolean isBareRepetition(LoginAttempt login, List<AccountingSession> users) {
+        return login.line().isUnknown() && login.login() == 0 && users.stream().allMatch(AccountingSession::isPending);
+    }
+
+    /** Such a row has only the MAC address, gateway id and circuit id to go by. */
+    private static boolean isUnboundLine(AllocationRow lease, LoginAttempt login, Attachment attachment) {
+        String circuit = lease.attachment().circuit();
+        boolean isSameCircuit = circuit.equals(attachment.circuit());
+        if (mac(lease) != 0) {
+            return mac(lease) == login.line().mac()
+                    && (isSameCircuit
+                            || circuit.isEmpty()
+                            || attachment.circuit().isEmpty());
+        }
+        return isSameCircuit
+                && login.bng().hasLabel(lease.attachment().gateway())
+                && (!circuit.isEmpty() || login.line().isUnknown());
+    }
+}

@@ -1,0 +1,216 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Outcome.Accepted;
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.command.SessionCommand.Login;
+import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies RADIUS logins and their rollback. Each line of a user name holds its lease under an identity of its own. The
+ * proposer picks the identity from a replica that may lag, so this class checks the choice before anything changes. Lives
+ * for one batch.
+ */
+final class LoginHandler {
+    /** Every login reads all rows of its user name, so their number in one pool is limited. */
+    static final int LINES_MAX = 4_096;
+
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    private final Map<Integer, PoolState> pools;
+    private final StepDraft draft;
+    private final GatewayReleases releases;
+    private final LeaseUsageWriter writer;
+
+    LoginHandler(Map<Integer, PoolState> pools, StepDraft draft, GatewayReleases releases, LeaseUsageWriter writer) {
+        this.pools = pools;
+        this.draft = draft;
+        this.releases = releases;
+        this.writer = writer;
+    }
+
+    /** @param engine applies the wrapped step */
+    Outcome login(Login command, Function<Command, Outcome> engine) {
+        List<Subject> subjects = Subject.allOf(command.step());
+        Identity owner = Invariant.present(subjects.get(0).owner(), "a login without an identity");
+        List<Held> rows = rowsOf(subjects, owner.subscriber());
+        Rejected mismatch = check(command, owner, subjects.get(0).prefix(), rows);
+        if (mismatch != null) {
+            return mismatch;
+        }
+        UnitRow before = rowOf(owner, rows);
+        Outcome outcome = engine.apply(command.step());
+        if (!(outcome instanceof Accepted accepted)) {
+            return outcome;
+        }
+        // The answer may name a lease in another segment, or, for a replayed command, one that has ended.
+        Allocation granted = accepted.allocations().get(0);
+        PoolState pool = pools.get(granted.instance());
+        Held lease = pool == null ? null : draft.at(pool, granted.unit());
+        if (lease == null || !lease.isAllocated() || lease.row().causalLength() != granted.causalLength()) {
+            return outcome;
+        }
+        record(lease, before, command.attempt());
+        return Accepted.of(accepted.changed(), lease.allocation());
+    }
+
+    private List<Held> rowsOf(List<Subject> subjects, String subscriber) {
+        List<Held> rows = new ArrayList<>();
+        for (int instance : subjects.stream().map(Subject::instance).distinct().toList()) {
+            PoolState pool = pools.get(instance);
+            if (pool != null && !pool.isSealed()) {
+                rows.addAll(draft.rowsOf(pool, subscriber));
+            }
+        }
+        return rows;
+    }
+
+    /** The identity's lease, else its right to return, else null. */
+    private static @Nullable UnitRow rowOf(Identity owner, List<Held> rows) {
+        UnitRow found = null;
+        for (Held held : rows) {
+            UnitRow row = held.now();
+            if (row != null && row.owner().equals(owner) && !(found instanceof AllocationRow)) {
+                found = row;
+            }
+        }
+        return found;
+    }
+
+    /** Null if the login may use this identity. */
+    private @Nullable Rejected check(Login command, Identity owner, @Nullable Prefix requested, List<Held> rows) {
+        Attachment attachment = attachmentOf(command.step());
+        boolean isOwnUnusable = false;
+        boolean isOwnSameLine = false;
+        boolean holdsLease = false;
+        boolean lineHasOtherIdentity = false;
+        int otherLines = 0;
+        for (Held held : rows) {
+            if (!held.isAllocated() || held.row().owner().duid().length > 0) {
+                continue; // a DHCPv6 client's lease is not a line's
+            }
+            LineOccupancy occupancy = LineOccupancy.of(held.row(), command.attempt(), attachment, draft.clockMillis());
+            boolean isWanted =
+                    requested == null || requested.equals(held.pool().plan().prefix(held.unit()));
+            otherLines += occupancy == LineOccupancy.OTHER_LINE ? 1 : 0;
+            if (held.row().owner().equals(owner)) {
+                holdsLease = true;
+                isOwnUnusable |= occupancy == LineOccupancy.OTHER_LINE || !isWanted;
+                isOwnSameLine |= occupancy == LineOccupancy.SAME_LINE;
+            } else {
+                lineHasOtherIdentity |= occupancy == LineOccupancy.SAME_LINE && isWanted;
+            }
+        }
+        if (isOwnSameLine && !isOwnUnusable) {
+            return null;
+        }
+        if (otherLines > 0 && !lineHasOtherIdentity && command.attempt().rejectsSecondLine()) {
+            return Rejected.because(
+                    Reason.SUBSCRIBER_LIMIT,
+                    "%s is online on another line, and the policy allows one line for each user name",
+                    owner.subscriber());
+        }
+        if (isOwnUnusable || (lineHasOtherIdentity && !holdsLease)) {
+            return Rejected.because(
+                    Reason.VERSION_MISMATCH, "this line of %s needs another identity", owner.subscriber());
+        }
+        return holdsLease || otherLines < LINES_MAX
+                ? null
+                : Rejected.because(
+                        Reason.SUBSCRIBER_LIMIT,
+                        "%s is online on %d lines in one pool, which is the limit; identify subscribers by their line"
+                                + " with ?subscriber_id=",
+                        owner.subscriber(),
+                        otherLines);
+    }
+
+    private static Attachment attachmentOf(Command step) {
+        if (step instanceof Command.Allocate allocate) {
+            return allocate.attachment();
+        } else if (step instanceof Command.Offer offer) {
+            return offer.attachment();
+        }
+        return step instanceof SeatCommand.TakeSeat take
+                ? take.attachment()
+                : ((SeatCommand.KeepSeat) step).attachment();
+    }
+
+    /** @param before the identity's row before the step */
+    private void record(Held lease, @Nullable UnitRow before, LoginAttempt attempt) {
+        long now = draft.clockMillis();
+        SessionList sessions = new SessionList(lease.row(), now);
+        if (sessions.has(session -> session.isPending() && session.attempt() == attempt.attempt())) {
+            return; // an earlier step of the same login in a pool group
+        }
+        State state = before == null ? State.PENDING_CREATOR : State.PENDING;
+        Binding binding = attempt.binding();
+        if (before instanceof AllocationRow existing) {
+            Binding known = existing.usage().binding();
+            if (known == null) {
+                sessions.inherit(existing);
+                state = State.PENDING_ADOPTER;
+            } else if (attempt.line().isUnknown() && existing.usage().isInUse(now)) {
+                binding = known;
+            }
+        }
+        sessions.add(new AccountingSession(
+                state,
+                attempt.bng(),
+                attempt.sessionId(),
+                "",
+                attempt.login(),
+                attempt.attempt(),
+                0,
+                now,
+                now + attempt.leaseSeconds() * MILLIS_PER_SECOND));
+        writer.write(lease, sessions.toUsage(binding.at(lease.row().attachment().gateway())));
+    }
+
+    /** Removes only this attempt. A retransmission that another node accepted has an entry of its own. */
+    Outcome rollBack(RollBackLogin command) {
+        PoolState pool = pools.get(command.instance());
+        if (pool == null || pool.isSealed()) {
+            return Accepted.UNCHANGED;
+        }
+        boolean changed = false;
+        for (Held lease : draft.rowsOf(pool, command.subscriber())) {
+            if (!lease.isAllocated() || releases.settle(lease)) {
+                continue;
+            }
+            SessionList sessions = new SessionList(lease.row(), draft.clockMillis());
+            AccountingSession login =
+                    sessions.takeOldest(session -> session.isPending() && session.attempt() == command.attempt());
+            if (login == null) {
+                continue;
+            }
+            changed = true;
+            writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
+            if (login.state() == State.PENDING_CREATOR) {
+                writer.discardIfUnused(lease);
+            } else if (login.state() == State.PENDING) {
+                writer.endIfUnused(lease, EndReason.RELEASED);
+            }
+        }
+        return changed ? Accepted.CHANGED : Accepted.UNCHANGED;
+    }
+}

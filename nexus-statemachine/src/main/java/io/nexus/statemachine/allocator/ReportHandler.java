@@ -1,0 +1,271 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.allocator.ReportMatcher.Reference;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.SessionCommand.Report;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.AddressConflict;
+import io.nexus.statemachine.model.AddressConflict.Party;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.RecentRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Applies one accounting report to the leases of one pool. Lives for one command. */
+final class ReportHandler {
+    private static final long MILLIS_PER_SECOND = 1_000;
+    /** Spreads the pool instance over the key under which a Stop is remembered. */
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
+    private final Context context;
+    private final StepDraft draft;
+    private final Report command;
+    private final SessionReport report;
+    private final ReportMatcher matcher;
+    private final PoolState pool;
+    private final long stopKey;
+    private final boolean hasStopped;
+
+    private final List<LeaseMatch> matches = new ArrayList<>();
+    private final List<AddressConflict> conflicts = new ArrayList<>();
+    private @Nullable Rejected refusal;
+
+    /** The parts of the batch that a report uses. */
+    record Context(
+            StepDraft draft,
+            Replays replays,
+            GatewayReleases releases,
+            Renewals renewals,
+            LeaseUsageWriter writer,
+            AddressReclaimer reclaimer,
+            Adoption adoption) {}
+
+    private ReportHandler(Context context, Report command, PoolState pool) {
+        this.context = context;
+        this.draft = context.draft;
+        this.command = command;
+        this.report = command.report();
+        this.matcher = new ReportMatcher(report);
+        this.pool = pool;
+        this.stopKey = report.sessionKey() + pool.instance() * GOLDEN_RATIO;
+        this.hasStopped = report.sessionKey() != 0 && context.replays.find(stopKey) != null;
+    }
+
+    static Outcome apply(Context context, long commandId, Report command, @Nullable PoolState pool) {
+        if (pool == null) {
+            return Refusals.unknownPool(command.instance());
+        }
+        return pool.isSealed() ? Refusals.sealed(pool) : new ReportHandler(context, command, pool).apply(commandId);
+    }
+
+    private Outcome apply(long commandId) {
+        Map<Long, Reference> candidates = candidates();
+        boolean isKnown = candidates.entrySet().stream()
+                .anyMatch(candidate -> isOfSession(draft.at(pool, candidate.getKey()), candidate.getValue()));
+        Rejected waits = isKnown ? null : context.adoption.refusalOfPool(pool.instance());
+        if (waits != null) {
+            return waits; // the session's lease may still be on its way into the pool
+        }
+        candidates.forEach((unit, reference) -> apply(commandId, draft.at(pool, unit), reference));
+        if (report.is(Flag.STOP) && report.sessionKey() != 0 && !hasStopped) {
+            context.replays.remember(new RecentRow.Refused(stopKey, 0));
+        }
+        return new Outcome.Reported(matches, conflicts, hasStopped && matches.isEmpty(), refusal);
+    }
+
+    /** The units that the report may concern, in order. */
+    private Map<Long, Reference> candidates() {
+        Map<Long, Reference> candidates = new TreeMap<>();
+        for (Prefix prefix : command.named()) {
+            pool.plan().unitContaining(prefix).ifPresent(unit -> candidates.put(unit, Reference.NAMED));
+        }
+        boolean isReplaced = command.namesOthers() || !candidates.isEmpty();
+        if (pool.isInside(command.taggedUnit())) {
+            candidates.putIfAbsent(command.taggedUnit(), isReplaced ? Reference.REPLACED : Reference.TAGGED);
+        }
+        // A shared user name may have many rows. A report that extends what it names need not read them.
+        if (!report.subscriber().isEmpty() && (!isReplaced || report.is(Flag.STOP))) {
+            List<Held> leases = draft.rowsOf(pool, report.subscriber());
+            leases.removeIf(held -> !isLineLease(held));
+            Reference unnamed = leases.size() == 1 ? Reference.ONLY_LEASE : Reference.UNNAMED;
+            leases.forEach(held -> candidates.putIfAbsent(held.unit(), isReplaced ? Reference.REPLACED : unnamed));
+        }
+        if (pool.sessions().isCutOff()) {
+            candidates.keySet().forEach(unit -> context.releases.settle(draft.at(pool, unit)));
+        }
+        return candidates;
+    }
+
+    /** What a DHCPv6 client holds under its DUID is that client's to renew and release. */
+    private static boolean isLineLease(Held held) {
+        return held.isAllocated() && held.row().owner().duid().length == 0;
+    }
+
+    private boolean isOfSession(Held held, Reference reference) {
+        return isLineLease(held) && matcher.matches(held.row(), reference);
+    }
+
+    private void apply(long commandId, Held held, Reference reference) {
+        if (isOfSession(held, reference)) {
+            if (reference != Reference.REPLACED || report.is(Flag.STOP)) {
+                track(held, new SessionList(held.row(), draft.clockMillis()));
+            }
+        } else if (reference != Reference.NAMED) {
+            return;
+        } else if (!held.isAllocated()) {
+            reclaim(commandId, held);
+        } else if (isLineLease(held)
+                || !ReportMatcher.areRelated(held.row().owner().subscriber(), report.subscriber())) {
+            trackForeign(held);
+        }
+    }
+
+    /* --------------- a lease of the session's line --------------- */
+
+    private void track(Held lease, SessionList sessions) {
+        AllocationRow row = lease.row();
+        long now = draft.clockMillis();
+        Binding binding = row.usage().binding();
+        if (binding == null) {
+            sessions.inherit(row);
+            binding = new Binding(report.line(), 1, false, 0, 0)
+                    .at(row.attachment().gateway());
+        }
+        boolean wasInUse =
+                sessions.has(AccountingSession::isUser) || row.usage().isInUse(now);
+        SessionTracker tracker = new SessionTracker(report, sessions, binding, command.leaseSeconds(), now);
+        boolean isStop = report.is(Flag.STOP);
+        if (isStop && tracker.isOfEarlierLogin()) {
+            return;
+        }
+        if ((hasStopped && !tracker.isListed()) || tracker.isStoppedMember()) {
+            long deadline = isStop ? 0 : tracker.extendAnonymousLogins();
+            if (deadline != 0) {
+                extend(lease, sessions, binding, deadline);
+            }
+            return;
+        }
+        SessionTracker.Result result = tracker.open();
+        String subscriber = row.owner().subscriber();
+        if (isStop) {
+            tracker.close(result.session());
+            context.writer.write(lease, sessions.toUsage(binding));
+            boolean isInUse = lease.row().usage().isInUse(now);
+            if (wasInUse) {
+                context.writer.endIfUnused(lease, EndReason.RELEASED);
+            }
+            matches.add(
+                    new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, isInUse));
+        } else {
+            noteSecondBng(lease, sessions, result);
+            extend(lease, sessions, binding, result.session().expiresAtMillis());
+            matches.add(new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, true));
+        }
+    }
+
+    private void extend(Held lease, SessionList sessions, Binding binding, long deadlineMillis) {
+        long now = draft.clockMillis();
+        Attachment attached = lease.row().attachment();
+        boolean isOwnAttachment = binding.isAt(attached.gateway());
+        // The lease follows the session once no session is left at the BNG of the latest login.
+        boolean moves = isOwnAttachment
+                && !sessions.has(session -> session.isUser()
+                        && !session.hasLapsed(now)
+                        && session.bng().hasLabel(attached.gateway()));
+        LeaseTerms terms = new LeaseTerms(AllocType.SESSION, deadlineMillis - now, false);
+        context.renewals.extend(lease, terms, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
+        Binding next = isOwnAttachment ? binding.at(lease.row().attachment().gateway()) : binding;
+        context.writer.write(lease, sessions.toUsage(next));
+    }
+
+    /** Two BNGs take turns reporting the address: the device is online at both, or two devices look alike. */
+    private void noteSecondBng(Held lease, SessionList sessions, SessionTracker.Result result) {
+        AccountingSession previous = result.previous();
+        if (previous == null) {
+            return;
+        }
+        List<AccountingSession> rivals = sessions.matching(other -> other.state() == State.OPEN
+                && !other.hasLapsed(draft.clockMillis())
+                && !other.isAt(report.bng())
+                && !other.id().equals(previous.id())
+                && other.seenAtMillis() >= previous.seenAtMillis());
+        if (!rivals.isEmpty()) {
+            conflicts.add(conflict(lease, rivals.get(0)));
+        }
+    }
+
+    /* --------------- an address that is not the line's --------------- */
+
+    /** The lease ended under the session, or never existed. */
+    private void reclaim(long commandId, Held unit) {
+        if (report.is(Flag.STOP) || command.isOutdated() || hasStopped) {
+            return;
+        }
+        Prefix prefix = pool.plan().prefix(unit.unit());
+        if (!command.named().contains(prefix) || pool.plan().isWithheld(unit.unit())) {
+            return; // a part of a prefix, or a static address that the pool leaves out
+        }
+        Rejected refused = context.reclaimer.reclaim(commandId, unit, report, command.leaseSeconds());
+        if (refused != null) {
+            refusal = refused;
+            return;
+        }
+        Held lease = draft.at(pool, unit.unit());
+        SessionList sessions = new SessionList(lease.row(), draft.clockMillis());
+        if (!LineOccupancy.mayHaveUnrecordedSession(lease.row())) {
+            sessions.add(AccountingSession.placeholder(
+                    State.INHERITED,
+                    Bng.named(""),
+                    draft.clockMillis(),
+                    lease.row().expiresAtMillis()));
+        }
+        track(lease, sessions);
+    }
+
+    /** Lists the other line's session, so that the address is given to no third line when its lease ends. */
+    private void trackForeign(Held lease) {
+        if (hasStopped || (command.isOutdated() && !report.is(Flag.STOP))) {
+            return;
+        }
+        long now = draft.clockMillis();
+        LeaseUsage usage = lease.row().usage();
+        SessionList sessions = new SessionList(lease.row(), now);
+        sessions.take(session -> session.state() == State.FOREIGN
+                && session.id().equals(report.sessionId())
+                && session.isAt(report.bng()));
+        if (!report.is(Flag.STOP)) {
+            long deadline = now + command.leaseSeconds() * MILLIS_PER_SECOND;
+            if (!report.sessionId().isEmpty()) { // without the mandatory id, no Stop could end the entry
+                sessions.add(new AccountingSession(
+                        State.FOREIGN, report.bng(), report.sessionId(), report.subscriber(), 0, 0, 0, now, deadline));
+            }
+            conflicts.add(conflict(lease, usage.latestUser()));
+            refusal = Refusals.taken(pool, lease.unit());
+        }
+        context.writer.write(lease, sessions.toUsage(usage.binding()));
+    }
+
+    private AddressConflict conflict(Held lease, @Nullable AccountingSession holder) {
+        AllocationRow row = lease.row();
+        return new AddressConflict(
+                pool.plan().prefix(lease.unit()),
+                Party.holder(row.owner().subscriber(), row.attachment(), holder),
+                new Party(report.subscriber(), report.bng().describe(), report.sessionId()));
+    }
+}

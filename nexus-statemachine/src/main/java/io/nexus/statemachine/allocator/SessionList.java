@@ -1,0 +1,102 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The sessions of one lease while a command changes them. */
+final class SessionList {
+    private final List<AccountingSession> sessions;
+    private final long nowMillis;
+
+    SessionList(AllocationRow lease, long nowMillis) {
+        this.sessions = new ArrayList<>(lease.usage().sessions());
+        this.nowMillis = nowMillis;
+    }
+
+    /** Adds a placeholder if the lease, as it was before this command, may have a session that no row records. */
+    void inherit(AllocationRow before) {
+        if (LineOccupancy.mayHaveUnrecordedSession(before)) {
+            Bng bng = Bng.named(before.attachment().gateway());
+            add(AccountingSession.placeholder(
+                    State.INHERITED, bng, before.renewedAtMillis(), before.expiresAtMillis()));
+        }
+    }
+
+    void add(AccountingSession session) {
+        sessions.add(session);
+    }
+
+    List<AccountingSession> matching(Predicate<AccountingSession> test) {
+        return sessions.stream().filter(test).toList();
+    }
+
+    boolean has(Predicate<AccountingSession> test) {
+        return sessions.stream().anyMatch(test);
+    }
+
+    /** Removes the matching sessions and returns them. */
+    List<AccountingSession> take(Predicate<AccountingSession> test) {
+        List<AccountingSession> taken = matching(test);
+        sessions.removeIf(test);
+        return taken;
+    }
+
+    /** Removes the oldest matching session and returns it; null if none matches. */
+    @Nullable
+    AccountingSession takeOldest(Predicate<AccountingSession> test) {
+        for (int i = 0; i < sessions.size(); i++) {
+            if (test.test(sessions.get(i))) {
+                return sessions.remove(i);
+            }
+        }
+        return null;
+    }
+
+    void extend(Predicate<AccountingSession> test, long deadlineMillis) {
+        sessions.replaceAll(session -> test.test(session) ? session.lastingUntil(deadlineMillis) : session);
+    }
+
+    /** Drops the lapsed sessions and fits the rest into a row. */
+    LeaseUsage toUsage(LeaseUsage.@Nullable Binding binding) {
+        List<AccountingSession> live = matching(session -> !session.hasLapsed(nowMillis));
+        sessions.removeIf(session -> session.hasLapsed(nowMillis) && !countsForBundle(session, live));
+        while (sessions.size() > LeaseUsage.SESSIONS_MAX) {
+            makeRoom();
+        }
+        return new LeaseUsage(binding, sessions);
+    }
+
+    private static boolean countsForBundle(AccountingSession session, List<AccountingSession> live) {
+        return session.state() == State.STOPPED
+                && live.stream().anyMatch(other -> other.related().equals(session.related()));
+    }
+
+    /** A session that may be live is never forgotten: a placeholder keeps its deadline. */
+    private void makeRoom() {
+        if (takeOldest(session -> session.state() == State.STOPPED) != null) {
+            return;
+        }
+        boolean isFloodedByOthers = matching(session -> !session.isUser()).size() > 1;
+        if (isFloodedByOthers) {
+            AccountingSession oldest = takeOldest(session -> !session.isUser());
+            extend(session -> !session.isUser(), oldest == null ? 0 : oldest.expiresAtMillis());
+            return;
+        }
+        AccountingSession oldest = takeOldest(session -> session.isUser() && session.state() != State.OVERFLOW);
+        if (oldest == null) {
+            sessions.remove(0);
+        } else if (has(session -> session.state() == State.OVERFLOW)) {
+            extend(session -> session.state() == State.OVERFLOW, oldest.expiresAtMillis());
+        } else {
+            add(AccountingSession.placeholder(
+                    State.OVERFLOW, oldest.bng(), oldest.seenAtMillis(), oldest.expiresAtMillis()));
+        }
+    }
+}

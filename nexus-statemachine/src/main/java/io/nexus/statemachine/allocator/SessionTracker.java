@@ -1,0 +1,220 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies one accounting report to the sessions of one lease that it matches.
+ *
+ * <p>A login keeps the lease until a session claims it. A claim that should have been made costs an address until the login
+ * lapses; a wrong claim lets a Stop free an address in use. So every rule for a claim errs towards not making it.
+ */
+final class SessionTracker {
+    /** Covers whole-second session times and the clock difference between the RADIUS server and the Raft leader. */
+    private static final long CLOCK_SLACK_MILLIS = 5_000;
+
+    private static final long MILLIS_PER_SECOND = 1_000;
+    private static final int REPORTS_PER_LEASE = 3;
+
+    private final SessionReport report;
+    private final ReportMatcher matcher;
+    private final SessionList sessions;
+    private final Binding binding;
+    private final long nowMillis;
+    private final long leaseMillis;
+
+    /**
+     * What the report did.
+     *
+     * @param previous the session's entry before the report; null if this is its first report
+     */
+    record Result(AccountingSession session, @Nullable AccountingSession previous, boolean wasKnown) {}
+
+    SessionTracker(SessionReport report, SessionList sessions, Binding binding, long leaseSeconds, long nowMillis) {
+        this.report = report;
+        this.matcher = new ReportMatcher(report);
+        this.sessions = sessions;
+        this.binding = binding;
+        this.nowMillis = nowMillis;
+        this.leaseMillis = Math.max(leaseSeconds, binding.leaseSecondsMin()) * MILLIS_PER_SECOND;
+    }
+
+    /** True if the lease lists the reporting session, or its login, as live. */
+    boolean isListed() {
+        return sessions.has(session -> session.isUser() && (matcher.isSameSession(session) || isOwnLogin(session)));
+    }
+
+    /** True if the report is the repetition of a member that has left its bundle. */
+    boolean isStoppedMember() {
+        return !isListed() && sessions.has(matcher::isSameSession);
+    }
+
+    /** True if the session id is listed for another login than the Class attribute names: the BNG has reused the id. */
+    boolean isOfEarlierLogin() {
+        return report.login() != 0
+                && !sessions.has(session -> session.login() == report.login())
+                && sessions.has(session -> matcher.isSameSession(session) && session.login() != 0);
+    }
+
+    /**
+     * Handles a report whose id has stopped recently. It is late, or a restarted BNG has reused the id for a login without
+     * one. Returns the new deadline of such logins, or 0 if there is none.
+     */
+    long extendAnonymousLogins() {
+        if (!sessions.has(this::isAnonymousLogin)) {
+            return 0;
+        }
+        sessions.extend(this::isAnonymousLogin, nowMillis + leaseMillis);
+        return nowMillis + leaseMillis;
+    }
+
+    /** Lists the session as open, and extends it. */
+    Result open() {
+        List<AccountingSession> replaced = new ArrayList<>(sessions.take(matcher::isSameSession));
+        if (replaced.isEmpty() && report.sessionId().isEmpty()) {
+            takeOnlySession(replaced);
+        }
+        if (replaced.isEmpty()) {
+            claim(replaced);
+        } else if (isEntitled()) {
+            replaced.addAll(sessions.take(this::isOwnLogin)); // retransmissions that came after the first report
+        }
+        AccountingSession session = merge(replaced);
+        if (!report.is(Flag.STOP)) {
+            extendParent(session.expiresAtMillis());
+        }
+        sessions.add(session);
+        AccountingSession previous = replaced.stream()
+                .filter(entry -> entry.state() == State.OPEN)
+                .findFirst()
+                .orElse(null);
+        return new Result(session, previous, !replaced.isEmpty());
+    }
+
+    /** Ends the session that {@link #open} listed. A member of a bundle stays in the list to be counted. */
+    void close(AccountingSession session) {
+        sessions.take(session::equals);
+        boolean isMember = !session.related().isEmpty()
+                && !report.is(Flag.SERVICE)
+                && (session.links() > 0 || !sessions.has(matcher::isParent));
+        if (isMember) {
+            sessions.add(new AccountingSession(
+                    State.STOPPED,
+                    session.bng(),
+                    session.id(),
+                    session.related(),
+                    session.login(),
+                    0,
+                    session.links(),
+                    nowMillis,
+                    session.expiresAtMillis()));
+        }
+    }
+
+    /** A report without the mandatory session id can only mean the lease's only session. */
+    private void takeOnlySession(List<AccountingSession> replaced) {
+        List<AccountingSession> users = sessions.matching(AccountingSession::isUser);
+        if (users.size() == 1 && !users.get(0).id().isEmpty() && users.get(0).isAt(report.bng()) && isEntitled()) {
+            replaced.addAll(sessions.take(users.get(0)::equals));
+        }
+    }
+
+    private void claim(List<AccountingSession> claimed) {
+        if (!isEntitled()) {
+            return;
+        }
+        claimed.addAll(sessions.take(this::isOwnLogin));
+        // The first link of a bundle could not claim its login until this one showed that it is a bundle.
+        int claims = report.links() == 0 && isSecondOfBundle() ? 2 : 1;
+        for (int i = claimed.isEmpty() ? 0 : 1; i < claims; i++) {
+            AccountingSession login = sessions.takeOldest(this::mayStandFor);
+            if (login != null) {
+                claimed.add(login);
+                claimed.addAll(sessions.take(
+                        other -> isAnonymousLogin(other) && login.login() != 0 && other.login() == login.login()));
+            }
+        }
+    }
+
+    /** False if the session may be a service, host or address family under a session that has not reported yet. */
+    private boolean isEntitled() {
+        if (report.is(Flag.SERVICE)
+                || (report.is(Flag.ONLY_IPV6) && binding.hasIpv4())
+                || binding.line().isContradictedBy(report.line())) {
+            return false;
+        }
+        return report.parentId().isEmpty()
+                || report.parentId().equals(report.sessionId())
+                || report.links() > 0
+                || isSecondOfBundle();
+    }
+
+    /** RFC 2866, section 5.11: sessions that share an id which is no session's are the links of a bundle. */
+    private boolean isSecondOfBundle() {
+        return sessions.matching(matcher::isSibling).size() == 1 && !sessions.has(matcher::isParent);
+    }
+
+    private boolean isOwnLogin(AccountingSession session) {
+        return report.login() != 0 && session.login() == report.login() && isAnonymousLogin(session);
+    }
+
+    /** A login whose Access-Request had no session id. */
+    private boolean isAnonymousLogin(AccountingSession session) {
+        return session.isPending() && session.id().isEmpty() && session.isAt(report.bng());
+    }
+
+    private boolean mayStandFor(AccountingSession session) {
+        if (session.state() == State.INHERITED) {
+            return !report.is(Flag.HAS_SIBLINGS) && session.isAt(report.bng());
+        }
+        return isAnonymousLogin(session)
+                && (report.login() == 0 || session.login() == 0)
+                && report.beganAtMillis() + CLOCK_SLACK_MILLIS >= session.seenAtMillis();
+    }
+
+    private AccountingSession merge(List<AccountingSession> replaced) {
+        Bng bng = report.bng();
+        String id = report.sessionId();
+        String related = report.parentId();
+        long login = report.login();
+        int links = report.links();
+        long deadline = nowMillis + leaseMillis;
+        for (AccountingSession entry : replaced) {
+            bng = entry.state() == State.INHERITED ? bng : entry.bng().completedBy(bng);
+            id = id.isEmpty() ? entry.id() : id;
+            related = related.isEmpty() ? entry.related() : related;
+            login = entry.login() == 0 ? login : entry.login();
+            links = Math.max(links, entry.links());
+            deadline = Math.max(deadline, deadlineAfter(entry));
+        }
+        return new AccountingSession(State.OPEN, bng, id, related, login, 0, links, nowMillis, deadline);
+    }
+
+    /**
+     * A BNG keeps the report interval of the login. If the pool's lease time has been shortened since, the session is
+     * extended far enough for one report to get lost.
+     */
+    private long deadlineAfter(AccountingSession entry) {
+        if (entry.hasLapsed(nowMillis) || entry.expiresAtMillis() - entry.seenAtMillis() <= leaseMillis) {
+            return entry.expiresAtMillis();
+        }
+        long sinceReport = nowMillis - entry.seenAtMillis();
+        return Math.max(entry.expiresAtMillis(), nowMillis + 2 * sinceReport + leaseMillis / REPORTS_PER_LEASE);
+    }
+
+    /** A service cannot outlive its parent, so its reports show that the parent is alive. */
+    private void extendParent(long deadlineMillis) {
+        if (sessions.has(matcher::isParent)) {
+            sessions.extend(session -> session.isUser() && matcher.isParent(session), deadlineMillis);
+        } else if (report.is(Flag.SERVICE)) {
+            sessions.extend(session -> isAnonymousLogin(session) || session.state() == State.INHERITED, deadlineMillis);
+        }
+    }
+}

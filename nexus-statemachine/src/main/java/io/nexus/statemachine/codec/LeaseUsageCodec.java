@@ -1,0 +1,149 @@
+package io.nexus.statemachine.codec;
+
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes a {@link LeaseUsage} and its parts, for rows and commands. Part of the durable format.
+ *
+ * <pre>
+ * usage    | has binding: bool | [binding] | count: vint | sessions... |
+ * binding  | line | leases: vint | has IPv4: bool | shortest lease: vint | gateway hash: u32 |
+ * line     | mask of known components: u8 | each known component: u64 |
+ * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen |
+ *          flags: bits 0-3 state, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt
+ * bng      | name | IPv4 | IPv6 | source |
+ * </pre>
+ */
+@SuppressWarnings("EnumOrdinal") // the order of the states is part of the format
+public final class LeaseUsageCodec {
+    private static final int STATE_MASK = 0x0f;
+    private static final int SAME_BNG = 0x10;
+    private static final int HAS_LOGIN = 0x20;
+    private static final int HAS_ATTEMPT = 0x40;
+    private static final int UNUSED_FLAG = 0x80;
+    private static final int LINE_COMPONENTS = 6;
+    private static final State[] STATES = State.values();
+
+    private LeaseUsageCodec() {}
+
+    public static void write(ByteWriter writer, LeaseUsage usage) {
+        Binding binding = usage.binding();
+        writer.bool(binding != null);
+        if (binding != null) {
+            writeBinding(writer, binding);
+        }
+        writer.vint31(usage.sessions().size());
+        Bng previous = null;
+        for (AccountingSession session : usage.sessions()) {
+            writeSession(writer, session, previous);
+            previous = session.bng();
+        }
+    }
+
+    /** Throws {@link MalformedBytes} or IllegalArgumentException. */
+    public static LeaseUsage read(ByteReader reader) {
+        Binding binding = reader.bool() ? readBinding(reader) : null;
+        int count = reader.vint(LeaseUsage.SESSIONS_MAX);
+        List<AccountingSession> sessions = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            sessions.add(readSession(reader, i == 0 ? null : sessions.get(i - 1).bng()));
+        }
+        return new LeaseUsage(binding, sessions);
+    }
+
+    private static void writeSession(ByteWriter writer, AccountingSession session, @Nullable Bng previous) {
+        boolean isSameBng = session.bng().equals(previous);
+        writer.u8(session.state().ordinal()
+                | (isSameBng ? SAME_BNG : 0)
+                | (session.login() != 0 ? HAS_LOGIN : 0)
+                | (session.attempt() != 0 ? HAS_ATTEMPT : 0));
+        if (!isSameBng) {
+            writeBng(writer, session.bng());
+        }
+        writer.string(session.id()).string(session.related());
+        if (session.login() != 0) {
+            writer.u64(session.login());
+        }
+        if (session.attempt() != 0) {
+            writer.u64(session.attempt());
+        }
+        writer.vint31(session.links())
+                .vint(session.seenAtMillis())
+                .vint(session.expiresAtMillis() - session.seenAtMillis());
+    }
+
+    private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {
+        int flags = reader.u8();
+        if ((flags & STATE_MASK) >= STATES.length || (flags & UNUSED_FLAG) != 0) {
+            throw reader.malformed("session with unknown flags " + flags);
+        }
+        Bng bng = (flags & SAME_BNG) != 0 ? previous : readBng(reader);
+        if (bng == null) {
+            throw reader.malformed("the first session has no BNG");
+        }
+        String id = reader.string();
+        String related = reader.string();
+        long login = (flags & HAS_LOGIN) != 0 ? reader.u64() : 0;
+        long attempt = (flags & HAS_ATTEMPT) != 0 ? reader.u64() : 0;
+        int links = reader.vint31();
+        long seenAt = reader.vint();
+        return new AccountingSession(
+                STATES[flags & STATE_MASK], bng, id, related, login, attempt, links, seenAt, seenAt + reader.vint());
+    }
+
+    static void writeBinding(ByteWriter writer, Binding binding) {
+        writeLine(writer, binding.line());
+        writer.vint31(binding.leases())
+                .bool(binding.hasIpv4())
+                .vint(binding.leaseSecondsMin())
+                .u32(Integer.toUnsignedLong(binding.gatewayHash()));
+    }
+
+    static Binding readBinding(ByteReader reader) {
+        return new Binding(readLine(reader), reader.vint31(), reader.bool(), reader.vint(), (int) reader.u32());
+    }
+
+    static void writeLine(ByteWriter writer, AccessLine line) {
+        long[] components = {
+            line.mac(), line.agentCircuit(), line.agentRemote(), line.caller(), line.portId(), line.nasPort()
+        };
+        int mask = 0;
+        for (int i = 0; i < components.length; i++) {
+            mask |= components[i] != 0 ? 1 << i : 0;
+        }
+        writer.u8(mask);
+        for (long component : components) {
+            if (component != 0) {
+                writer.u64(component);
+            }
+        }
+    }
+
+    static AccessLine readLine(ByteReader reader) {
+        int mask = reader.u8();
+        if (mask >>> LINE_COMPONENTS != 0) {
+            throw reader.malformed("line with unknown components " + mask);
+        }
+        long[] components = new long[LINE_COMPONENTS];
+        for (int i = 0; i < components.length; i++) {
+            components[i] = (mask & 1 << i) != 0 ? reader.u64() : 0;
+        }
+        return new AccessLine(components[0], components[1], components[2], components[3], components[4], components[5]);
+    }
+
+    static void writeBng(ByteWriter writer, Bng bng) {
+        writer.string(bng.name()).string(bng.ipv4()).string(bng.ipv6()).string(bng.source());
+    }
+
+    static Bng readBng(ByteReader reader) {
+        return new Bng(reader.string(), reader.string(), reader.string(), reader.string());
+    }
+}

@@ -1,0 +1,138 @@
+package io.nexus.statemachine.codec;
+
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
+import io.nexus.statemachine.command.SessionCommand.FindBngs;
+import io.nexus.statemachine.command.SessionCommand.Login;
+import io.nexus.statemachine.command.SessionCommand.Report;
+import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Encodes {@link SessionCommand}. */
+@SuppressWarnings("EnumOrdinal") // the order of the flags is part of the format
+final class SessionCommandCodec {
+    static final int LOGIN = 100;
+    static final int ROLL_BACK_LOGIN = 101;
+    static final int REPORT = 102;
+    static final int FIND_BNGS = 103;
+    static final int END_BNG_SESSIONS = 104;
+
+    private static final Flag[] FLAGS = Flag.values();
+
+    private SessionCommandCodec() {}
+
+    static void write(ByteWriter writer, SessionCommand command) {
+        if (command instanceof Login login) {
+            writeAttempt(writer.u8(LOGIN), login.attempt());
+            CommandCodec.write(writer, login.step());
+        } else if (command instanceof RollBackLogin rollback) {
+            writer.u8(ROLL_BACK_LOGIN)
+                    .vint31(rollback.instance())
+                    .string(rollback.subscriber())
+                    .u64(rollback.attempt());
+        } else if (command instanceof Report report) {
+            writeReport(writer.u8(REPORT).vint31(report.instance()), report.report());
+            ListCodec.write(writer, report.named(), PrefixCodec::write);
+            writer.svint(report.taggedUnit())
+                    .bool(report.namesOthers())
+                    .bool(report.isOutdated())
+                    .vint(report.leaseSeconds());
+        } else if (command instanceof FindBngs find) {
+            LeaseUsageCodec.writeBng(writer.u8(FIND_BNGS).vint31(find.instance()), find.like());
+        } else {
+            EndBngSessions end = (EndBngSessions) command;
+            LeaseUsageCodec.writeBng(writer.u8(END_BNG_SESSIONS).vint31(end.instance()), end.bng());
+            writer.bool(end.isUnbound()).vint(end.restartedAtMillis()).vint(end.fromUnit());
+        }
+    }
+
+    static Command read(int type, ByteReader reader) {
+        return switch (type) {
+            case LOGIN -> readLogin(reader);
+            case ROLL_BACK_LOGIN -> new RollBackLogin(reader.vint31(), reader.string(), reader.u64());
+            case REPORT ->
+                new Report(
+                        reader.vint31(),
+                        readReport(reader),
+                        ListCodec.read(reader, PrefixCodec.BYTES_MIN, PrefixCodec::read),
+                        reader.svint(),
+                        reader.bool(),
+                        reader.bool(),
+                        reader.vint());
+            case FIND_BNGS -> new FindBngs(reader.vint31(), LeaseUsageCodec.readBng(reader));
+            default ->
+                new EndBngSessions(
+                        reader.vint31(), LeaseUsageCodec.readBng(reader), reader.bool(), reader.vint(), reader.vint());
+        };
+    }
+
+    private static void writeAttempt(ByteWriter writer, LoginAttempt attempt) {
+        LeaseUsageCodec.writeBinding(writer, attempt.binding());
+        LeaseUsageCodec.writeBng(writer, attempt.bng());
+        writer.string(attempt.sessionId())
+                .u64(attempt.login())
+                .u64(attempt.attempt())
+                .vint(attempt.leaseSeconds())
+                .bool(attempt.rejectsSecondLine());
+    }
+
+    private static Login readLogin(ByteReader reader) {
+        LoginAttempt attempt = new LoginAttempt(
+                LeaseUsageCodec.readBinding(reader),
+                LeaseUsageCodec.readBng(reader),
+                reader.string(),
+                reader.u64(),
+                reader.u64(),
+                reader.vint(),
+                reader.bool());
+        int step = reader.u8();
+        if (step == LOGIN || step == DedupCodec.ONCE || step == DedupCodec.RETRY) { // bounds the recursion
+            throw reader.malformed("a login cannot wrap command type " + step);
+        }
+        return new Login(CommandCodec.read(step, reader), attempt);
+    }
+
+    private static void writeReport(ByteWriter writer, SessionReport report) {
+        int flags = 0;
+        for (Flag flag : FLAGS) {
+            flags |= report.is(flag) ? 1 << flag.ordinal() : 0;
+        }
+        writer.vint31(flags).string(report.subscriber());
+        LeaseUsageCodec.writeBng(writer, report.bng());
+        LeaseUsageCodec.writeLine(writer, report.line());
+        AllocationCodec.writeAttachment(writer, report.attachment());
+        writer.string(report.sessionId())
+                .string(report.parentId())
+                .u64(report.login())
+                .vint31(report.links())
+                .vint(report.beganAtMillis())
+                .u64(report.sessionKey());
+    }
+
+    private static SessionReport readReport(ByteReader reader) {
+        int bits = reader.vint((1 << FLAGS.length) - 1);
+        Set<Flag> flags = EnumSet.noneOf(Flag.class);
+        for (Flag flag : FLAGS) {
+            if ((bits & 1 << flag.ordinal()) != 0) {
+                flags.add(flag);
+            }
+        }
+        return new SessionReport(
+                flags,
+                reader.string(),
+                LeaseUsageCodec.readBng(reader),
+                LeaseUsageCodec.readLine(reader),
+                AllocationCodec.readAttachment(reader),
+                reader.string(),
+                reader.string(),
+                reader.u64(),
+                reader.vint31(),
+                reader.vint(),
+                reader.u64());
+    }
+}

@@ -1,0 +1,58 @@
+package io.nexus.statemachine.codec;
+
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.Outcome.Reported;
+import io.nexus.statemachine.model.AddressConflict;
+import io.nexus.statemachine.model.AddressConflict.Party;
+import io.nexus.statemachine.model.LeaseMatch;
+
+/** Encodes {@link Reported} for {@link OutcomeCodec}. */
+final class SessionOutcomeCodec {
+    private SessionOutcomeCodec() {}
+
+    static void write(ByteWriter writer, Reported reported) {
+        ListCodec.write(writer, reported.matches(), SessionOutcomeCodec::writeMatch);
+        ListCodec.write(writer, reported.conflicts(), SessionOutcomeCodec::writeConflict);
+        Rejected refusal = reported.refusal();
+        writer.bool(reported.isLate()).bool(refusal != null);
+        if (refusal != null) {
+            OutcomeCodec.writeRejected(writer, refusal);
+        }
+    }
+
+    static Reported read(ByteReader reader) {
+        return new Reported(
+                ListCodec.read(reader, 1, SessionOutcomeCodec::readMatch),
+                ListCodec.read(reader, 1, SessionOutcomeCodec::readConflict),
+                reader.bool(),
+                reader.bool() ? OutcomeCodec.readRejected(reader) : null);
+    }
+
+    private static void writeMatch(ByteWriter writer, LeaseMatch match) {
+        LeaseUsageCodec.writeBinding(writer.string(match.subscriber()), match.binding());
+        writer.u64(match.login()).bool(match.isFirstReport()).bool(match.isInUse());
+    }
+
+    private static LeaseMatch readMatch(ByteReader reader) {
+        return new LeaseMatch(
+                reader.string(), LeaseUsageCodec.readBinding(reader), reader.u64(), reader.bool(), reader.bool());
+    }
+
+    private static void writeConflict(ByteWriter writer, AddressConflict conflict) {
+        PrefixCodec.write(writer, conflict.address());
+        writeParty(writer, conflict.holder());
+        writeParty(writer, conflict.reporter());
+    }
+
+    private static AddressConflict readConflict(ByteReader reader) {
+        return new AddressConflict(PrefixCodec.read(reader), readParty(reader), readParty(reader));
+    }
+
+    private static void writeParty(ByteWriter writer, Party party) {
+        writer.string(party.subscriber()).string(party.bng()).string(party.sessionId());
+    }
+
+    private static Party readParty(ByteReader reader) {
+        return new Party(reader.string(), reader.string(), reader.string());
+    }
+}

@@ -1,0 +1,89 @@
+package io.nexus.statemachine.command;
+
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.PoolRules;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.SessionReport;
+import java.util.List;
+
+/** Commands that tie leases to access lines and RADIUS sessions. {@code nexus-statemachine/DESIGN.md} gives the rules. */
+public sealed interface SessionCommand extends Command.Further {
+    @Override
+    default int requiredFeatureLevel() {
+        return FeatureLevel.LEVEL_1;
+    }
+
+    /**
+     * Applies an allocation step for a login, and records the login in the lease. The engine rejects the command with
+     * VERSION_MISMATCH, and changes nothing, if the step's identity does not fit the line: the proposer then tries another.
+     *
+     * @param step an Allocate, Offer, TakeSeat or KeepSeat
+     */
+    record Login(Command step, LoginAttempt attempt) implements SessionCommand {
+        public Login {
+            if (!(step instanceof Command.Allocate
+                    || step instanceof Command.Offer
+                    || step instanceof SeatCommand.TakeSeat
+                    || step instanceof SeatCommand.KeepSeat)) {
+                throw new IllegalArgumentException(
+                        "Login cannot wrap " + step.getClass().getSimpleName());
+            }
+        }
+
+        /** The step of a login; any other command as it is. */
+        public static Command unwrap(Command command) {
+            return command instanceof Login login ? login.step : command;
+        }
+    }
+
+    /** Takes a rejected login out of the subscriber's leases in the pool, and ends those that nothing else uses. */
+    record RollBackLogin(int instance, String subscriber, long attempt) implements SessionCommand {}
+
+    /**
+     * Applies an accounting report to every lease of the pool that its session uses. Answers {@link Outcome.Reported}.
+     *
+     * @param named the packet's addresses that lie in the pool
+     * @param taggedUnit the unit that the Class attribute names; {@link #NO_UNIT} if none
+     * @param namesOthers the packet names an address of this pool's kind that lies elsewhere
+     * @param isOutdated the packet is older than a lease time, so it does not show that an address is in use now
+     */
+    record Report(
+            int instance,
+            SessionReport report,
+            List<Prefix> named,
+            long taggedUnit,
+            boolean namesOthers,
+            boolean isOutdated,
+            long leaseSeconds)
+            implements SessionCommand {
+        public static final long NO_UNIT = -1;
+
+        public Report {
+            named = List.copyOf(named);
+            if (leaseSeconds < 1 || leaseSeconds > PoolRules.TTL_SECONDS_MAX || taggedUnit < NO_UNIT) {
+                throw new IllegalArgumentException("lease time or unit of a report out of range");
+            }
+        }
+    }
+
+    /** Answers {@link Outcome.BngsFound}: the BNGs with sessions in the pool that share an attribute with this one. */
+    record FindBngs(int instance, Bng like) implements SessionCommand {}
+
+    /**
+     * Ends the sessions that a BNG had before it restarted, and the leases that nothing else uses. One command looks at a
+     * bounded number of units and answers {@link Outcome.ReleasedPart}. A repetition ends nothing that was used since.
+     *
+     * @param bng exactly as {@link FindBngs} answered it
+     * @param isUnbound instead, ends the leases without a line whose gateway id is the name of {@code bng}
+     */
+    record EndBngSessions(int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit)
+            implements SessionCommand {
+        public EndBngSessions {
+            if (fromUnit < 0) {
+                throw new IllegalArgumentException("first unit out of range: " + fromUnit);
+            }
+        }
+    }
+}

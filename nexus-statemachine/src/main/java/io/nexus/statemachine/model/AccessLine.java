@@ -1,0 +1,102 @@
+package io.nexus.statemachine.model;
+
+/**
+ * The device and the access line behind a RADIUS packet. The components are only compared, so all but the MAC address are
+ * hashes. 0 is unknown.
+ *
+ * @param mac of the device, in the low 48 bits
+ * @param agentCircuit the circuit id from the access node, which is the same at every BNG
+ * @param agentRemote the remote id from the access node
+ * @param caller a Calling-Station-Id that is no MAC address
+ * @param portId the stable part of NAS-Port-Id
+ * @param nasPort NAS-Port, which many BNGs change at each redial
+ */
+public record AccessLine(long mac, long agentCircuit, long agentRemote, long caller, long portId, long nasPort) {
+    public static final AccessLine UNKNOWN = new AccessLine(0, 0, 0, 0, 0, 0);
+
+    public boolean isUnknown() {
+        return equals(UNKNOWN);
+    }
+
+    public boolean hasSameDevice(AccessLine other) {
+        return agree(mac, other.mac);
+    }
+
+    public boolean hasOtherDevice(AccessLine other) {
+        return differ(mac, other.mac);
+    }
+
+    /**
+     * True if a login on the other line may take over this line's address. Any doubt gives false, because a second
+     * address costs less than a shared one.
+     *
+     * @param isSameBng without a MAC address, the attributes identify a line only within one BNG
+     */
+    public boolean isRedialledBy(AccessLine other, boolean isSameBng) {
+        if (mac != other.mac) {
+            return false;
+        }
+        return mac != 0 ? !differsFrom(other) : isSameBng && (equals(other) || isConfirmedBy(other));
+    }
+
+    /** True if a packet from the same BNG shows this line: an attribute agrees, and no stable one disagrees. */
+    public boolean isConfirmedBy(AccessLine other) {
+        if (differsFrom(other)) {
+            return false;
+        }
+        return agree(mac, other.mac)
+                || agree(agentCircuit, other.agentCircuit)
+                || agree(caller, other.caller)
+                || (!differ(nasPort, other.nasPort) && (agree(portId, other.portId) || agree(nasPort, other.nasPort)));
+    }
+
+    /**
+     * True if the other line is certainly not this one. A BNG may format the port differently in accounting, so the port
+     * does not count against an equal MAC address.
+     */
+    public boolean isContradictedBy(AccessLine other) {
+        return hasSameDevice(other) ? hasOtherAgentIds(other) : differsFrom(other);
+    }
+
+    /**
+     * The identity under which this line holds a lease if the user name's plain identity is taken. It has no DUID, and an
+     * IAID from the components that a redial keeps.
+     *
+     * @param probe 0, or a higher number if another line has that identity too
+     */
+    public Identity identity(String subscriber, Bng bng, int probe) {
+        long hash = 31 * stableHash() + (mac == 0 ? bng.describe().hashCode() : 0);
+        int iaid = Math.floorMod(Long.hashCode(hash) + (long) probe, Integer.MAX_VALUE) + 1;
+        return new Identity(subscriber, new byte[0], iaid);
+    }
+
+    private long stableHash() {
+        long hash = mac;
+        hash = 31 * hash + agentCircuit;
+        hash = 31 * hash + agentRemote;
+        hash = 31 * hash + caller;
+        boolean isIdentified = hash != 0;
+        hash = 31 * hash + (agentCircuit == 0 ? portId : 0);
+        return 31 * hash + (isIdentified ? 0 : nasPort);
+    }
+
+    /** Devices ship with equal MAC addresses, so another port means another line unless the access node says otherwise. */
+    private boolean differsFrom(AccessLine other) {
+        return differ(mac, other.mac)
+                || hasOtherAgentIds(other)
+                || differ(caller, other.caller)
+                || (differ(portId, other.portId) && !(hasSameDevice(other) && agree(agentCircuit, other.agentCircuit)));
+    }
+
+    private boolean hasOtherAgentIds(AccessLine other) {
+        return differ(agentCircuit, other.agentCircuit) || differ(agentRemote, other.agentRemote);
+    }
+
+    private static boolean agree(long a, long b) {
+        return a != 0 && a == b;
+    }
+
+    private static boolean differ(long a, long b) {
+        return a != 0 && b != 0 && a != b;
+    }
+}

@@ -1,0 +1,20 @@
+package io.nexus.statemachine.model;
+
+import org.jspecify.annotations.Nullable;
+
+/** Accounting shows two sessions on one address. */
+public record AddressConflict(Prefix address, Party holder, Party reporter) {
+    /**
+     * One of the two sessions. Empty text is unknown.
+     *
+     * @param bng as {@link Bng#describe} gives it, or the gateway id of the lease
+     */
+    public record Party(String subscriber, String bng, String sessionId) {
+        /** The holder of a lease, with its session if the lease lists one. */
+        public static Party holder(String subscriber, Attachment attachment, @Nullable AccountingSession session) {
+            return session == null
+                    ? new Party(subscriber, attachment.gateway(), "")
+                    : new Party(subscriber, session.bng().describe(), session.id());
+        }
+    }
+}

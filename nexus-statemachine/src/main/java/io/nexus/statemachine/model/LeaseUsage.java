@@ -1,0 +1,91 @@
+package io.nexus.statemachine.model;
+
+import io.nexus.statemachine.model.AccountingSession.State;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The access line that a lease belongs to, and the RADIUS sessions that use it. It is stored in the lease's row, so the Raft
+ * log orders it with every other change of the lease.
+ *
+ * @param binding null if no login or report has bound the lease to a line
+ * @param sessions in the order of their last packets
+ */
+public record LeaseUsage(@Nullable Binding binding, List<AccountingSession> sessions) {
+    public static final int SESSIONS_MAX = 16;
+    public static final LeaseUsage NONE = new LeaseUsage(null, List.of());
+
+    /**
+     * What the latest login established.
+     *
+     * @param leases how many leases the login asked for, in all pools
+     * @param hasIpv4 one of those leases is an IPv4 address
+     * @param leaseSecondsMin the shortest extension that fits the report interval which the BNG was given
+     * @param gatewayHash of the gateway id that RADIUS attached the lease to; another one shows that an API call moved it
+     */
+    public record Binding(AccessLine line, int leases, boolean hasIpv4, long leaseSecondsMin, int gatewayHash) {
+        public Binding {
+            if (leases < 0 || leaseSecondsMin < 0 || leaseSecondsMin > PoolRules.TTL_SECONDS_MAX) {
+                throw new IllegalArgumentException("lease count or lease time of a login out of range");
+            }
+        }
+
+        /** The same binding, attached to this gateway id. */
+        public Binding at(String gateway) {
+            return new Binding(line, leases, hasIpv4, leaseSecondsMin, gateway.hashCode());
+        }
+
+        public boolean isAt(String gateway) {
+            return gatewayHash == gateway.hashCode();
+        }
+    }
+
+    public LeaseUsage {
+        sessions = List.copyOf(sessions);
+        if (sessions.size() > SESSIONS_MAX) {
+            throw new IllegalArgumentException("a lease has more than " + SESSIONS_MAX + " sessions");
+        }
+    }
+
+    public boolean isNone() {
+        return binding == null && sessions.isEmpty();
+    }
+
+    /** True if a session of the line may still use the address. */
+    public boolean isInUse(long nowMillis) {
+        for (AccountingSession session : sessions) {
+            if (!session.hasLapsed(nowMillis) && (session.isUser() || hasUnseenLinks(session))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The line's session that reported last; null if none is listed. */
+    public @Nullable AccountingSession latestUser() {
+        AccountingSession latest = null;
+        for (AccountingSession session : sessions) {
+            latest = session.isUser() ? session : latest;
+        }
+        return latest;
+    }
+
+    /** Until when a session of another line may use the address; 0 if there is none. */
+    public long foreignUseUntilMillis() {
+        long until = 0;
+        for (AccountingSession session : sessions) {
+            until = session.state() == State.FOREIGN ? Math.max(until, session.expiresAtMillis()) : until;
+        }
+        return until;
+    }
+
+    /** RFC 2866, section 5.12: a bundle ends when as many sessions have stopped as the highest link count says. */
+    private boolean hasUnseenLinks(AccountingSession member) {
+        return member.state() == State.STOPPED
+                && member.links()
+                        > sessions.stream()
+                                .filter(other -> other.state() == State.STOPPED
+                                        && other.related().equals(member.related()))
+                                .count();
+    }
+}

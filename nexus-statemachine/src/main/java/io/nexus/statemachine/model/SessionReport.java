@@ -1,0 +1,72 @@
+package io.nexus.statemachine.model;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * An accounting Start, Interim-Update or Stop, without its addresses.
+ *
+ * @param subscriber the user name; empty if the packet had none
+ * @param parentId the id of the parent session or multilink bundle; empty if none
+ * @param login from the Class attribute; 0 if unknown
+ * @param links Acct-Link-Count; 0 if absent
+ * @param beganAtMillis when the session began, by its session time and delay
+ * @param sessionKey equal in all reports of the session, and used to remember its Stop; 0 if the session has no id
+ */
+public record SessionReport(
+        Set<Flag> flags,
+        String subscriber,
+        Bng bng,
+        AccessLine line,
+        Attachment attachment,
+        String sessionId,
+        String parentId,
+        long login,
+        int links,
+        long beganAtMillis,
+        long sessionKey) {
+    /** The order is part of the durable format. */
+    public enum Flag {
+        STOP,
+        /** The packet proves that the session runs under a parent session. */
+        SERVICE,
+        /** The packet names IPv6 addresses and no IPv4 address, as the session of one address family does. */
+        ONLY_IPV6,
+        /** Subscriber, line and login were copied from a lease that the packet names in another pool. */
+        RESOLVED,
+        /** The node knows of other sessions, so this one must not stand for a login that was not recorded. */
+        HAS_SIBLINGS
+    }
+
+    public SessionReport {
+        flags = Set.copyOf(flags);
+        TextLimit.require("user name", subscriber, Ids.SUBSCRIBER_MAX);
+        TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);
+        TextLimit.require("parent session id", parentId, AccountingSession.ID_BYTES_MAX);
+        if (links < 0 || beganAtMillis < 0 || !attachment.isPossible()) {
+            throw new IllegalArgumentException("link count, start or attachment of a report out of range");
+        }
+    }
+
+    public boolean is(Flag flag) {
+        return flags.contains(flag);
+    }
+
+    /** The same report for the other leases of the line that it matched. */
+    public SessionReport resolved(String holder, AccessLine holderLine, long holderLogin) {
+        Set<Flag> more = EnumSet.of(Flag.RESOLVED);
+        more.addAll(flags);
+        return new SessionReport(
+                more,
+                holder,
+                bng,
+                holderLine,
+                attachment,
+                sessionId,
+                parentId,
+                login == 0 ? holderLogin : login,
+                links,
+                beganAtMillis,
+                sessionKey);
+    }
+}
