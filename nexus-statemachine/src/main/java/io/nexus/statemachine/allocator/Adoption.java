@@ -216,7 +216,7 @@ final class Adoption {
 
     /** What leaves is his until he is done with it, as everybody's who has something there. */
     static boolean mayBeHis(AddressPlan plan, long unit) {
-        return plan.staying().contains(unit) ? !plan.isWithheld(unit) : !plan.isGivenUp(unit);
+        return plan.stays(unit) ? !plan.isWithheld(unit) : !plan.isGivenUp(unit);
     }
 
     /** Null if it is none, or damaged. */

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
@@ -61,9 +62,9 @@ final class Refusals {
     /** Of a prefix that is no unit of the pool. */
     static Rejected notOfPool(PoolState pool, Prefix prefix) {
         AddressPlan plan = pool.plan();
-        Prefix cidr = pool.entry().spec().cidr();
-        if (!cidr.contains(prefix)) {
-            return invalid("ip", prefix + " is not inside " + cidr);
+        if (!pool.entry().spec().contains(prefix)) {
+            return invalid(
+                    "ip", prefix + " is not inside " + pool.entry().spec().addressesText());
         }
         return invalid(
                 "ip",
@@ -134,7 +135,7 @@ final class Refusals {
     static Rejected withheld(PoolState pool, Prefix prefix) {
         return Rejected.because(
                 Reason.NOT_ALLOCATABLE,
-                pool.entry().spec().staying().contains(prefix)
+                pool.entry().spec().stayingAddresses().contains(AddressRange.of(prefix))
                         ? "%s is kept out of pool %s: network, broadcast, gateway or excluded"
                         : "%s is in the part that pool %s gives up",
                 prefix,
