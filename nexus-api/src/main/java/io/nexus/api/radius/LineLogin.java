@@ -36,6 +36,7 @@ final class LineLogin implements LoginTransaction {
     private final Subscriber subscriber;
     private final Binding binding;
     private final boolean rejectsSecondLine;
+    private final boolean isNameShared;
     private final long nowMillis;
     private final long login;
     private final long attempt;
@@ -54,6 +55,11 @@ final class LineLogin implements LoginTransaction {
                 terms.sources.stream().anyMatch(source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
         this.binding = new Binding(identity.line(), terms.sources.size(), hasIpv4, terms.leaseSecondsMin, 0);
         this.rejectsSecondLine = terms.rejectsSecondLine;
+        this.isNameShared = terms.sources.stream()
+                .anyMatch(source -> subscriber.leases().stream()
+                                .filter(unit -> isIn(source, unit))
+                                .count()
+                        > 1);
         this.nowMillis = sessions.nowMillis();
         this.login = loginNumber();
         this.attempt = leases.uniqueNumber();
@@ -178,7 +184,8 @@ final class LineLogin implements LoginTransaction {
 
     private boolean is(LineOccupancy occupancy, StoredUnit unit) {
         AllocationRow lease = unit.lineLease();
-        return lease != null && LineOccupancy.of(lease, attempt(1), identity.attachment(), nowMillis) == occupancy;
+        return lease != null
+                && LineOccupancy.of(lease, attempt(1), identity.attachment(), isNameShared, nowMillis) == occupancy;
     }
 
     private static boolean isIn(LeaseSource source, StoredUnit unit) {

@@ -17,8 +17,13 @@ public enum LineOccupancy {
     SAME_LINE,
     OTHER_LINE;
 
-    /** Compares the lease with a login and its attachment. */
-    public static LineOccupancy of(AllocationRow lease, LoginAttempt login, Attachment attachment, long nowMillis) {
+    /**
+     * Compares the lease with a login and its attachment.
+     *
+     * @param isNameShared the user name has further leases in the pool
+     */
+    public static LineOccupancy of(
+            AllocationRow lease, LoginAttempt login, Attachment attachment, boolean isNameShared, long nowMillis) {
         LeaseUsage usage = lease.usage();
         LeaseUsage.Binding binding = usage.binding();
         if (binding == null) {
@@ -37,8 +42,8 @@ public enum LineOccupancy {
                 .anyMatch(session -> session.state() == State.INHERITED
                         ? session.isAt(login.bng())
                         : session.bng().mayBeSenderOf(login.bng()));
-        boolean isSame =
-                binding.line().isRedialledBy(login.line(), isSameBng) || (isSameBng && isBareRepetition(login, users));
+        boolean isSame = binding.line().isRedialledBy(login.line(), isSameBng, isNameShared)
+                || (isSameBng && isBareRepetition(login, users));
         return isSame ? SAME_LINE : OTHER_LINE;
     }
 

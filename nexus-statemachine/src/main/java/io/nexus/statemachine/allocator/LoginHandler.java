@@ -105,11 +105,10 @@ final class LoginHandler {
         boolean holdsLease = false;
         boolean lineHasOtherIdentity = false;
         int otherLines = 0;
-        for (Held held : rows) {
-            if (!held.isAllocated() || held.row().owner().duid().length > 0) {
-                continue; // a DHCPv6 client's lease is not a line's
-            }
-            LineOccupancy occupancy = LineOccupancy.of(held.row(), command.attempt(), attachment, draft.clockMillis());
+        List<Held> leases = rows.stream().filter(ReportHandler::isLineLease).toList();
+        for (Held held : leases) {
+            LineOccupancy occupancy =
+                    LineOccupancy.of(held.row(), command.attempt(), attachment, leases.size() > 1, draft.clockMillis());
             boolean isWanted =
                     requested == null || requested.equals(held.pool().plan().prefix(held.unit()));
             otherLines += occupancy == LineOccupancy.OTHER_LINE ? 1 : 0;

@@ -113,7 +113,7 @@ final class ReportHandler {
     }
 
     /** What a DHCPv6 client holds under its DUID is that client's to renew and release. */
-    private static boolean isLineLease(Held held) {
+    static boolean isLineLease(Held held) {
         return held.isAllocated() && held.row().owner().duid().length == 0;
     }
 

@@ -31,12 +31,17 @@ public record AccessLine(long mac, long agentCircuit, long agentRemote, long cal
      * address costs less than a shared one.
      *
      * @param isSameBng without a MAC address, the attributes identify a line only within one BNG
+     * @param isNameShared several lines use the user name. Their devices may share a factory MAC address, so at another BNG
+     *     only the access node's circuit id shows that a device has moved.
      */
-    public boolean isRedialledBy(AccessLine other, boolean isSameBng) {
+    public boolean isRedialledBy(AccessLine other, boolean isSameBng, boolean isNameShared) {
         if (mac != other.mac) {
             return false;
         }
-        return mac != 0 ? !differsFrom(other) : isSameBng && (equals(other) || isConfirmedBy(other));
+        if (mac == 0) {
+            return isSameBng && (equals(other) || isConfirmedBy(other));
+        }
+        return !differsFrom(other) && (isSameBng || !isNameShared || agree(agentCircuit, other.agentCircuit));
     }
 
     /** True if a packet from the same BNG shows this line: an attribute agrees, and no stable one disagrees. */
