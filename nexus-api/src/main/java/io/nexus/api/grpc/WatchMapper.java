@@ -1,5 +1,6 @@
 package io.nexus.api.grpc;
 
+import io.nexus.api.v1.AddressConflict;
 import io.nexus.api.v1.Change;
 import io.nexus.api.v1.Changes;
 import io.nexus.api.v1.Entries;
@@ -15,6 +16,7 @@ import io.nexus.api.watch.WatchChange;
 import io.nexus.api.watch.WatchEvent;
 import io.nexus.api.watch.Watched;
 import io.nexus.api.watch.Watches;
+import io.nexus.statemachine.model.AddressConflict.Party;
 
 /** Between the messages of {@code nexus.v1.WatchService} and what watches tell. Pure. */
 final class WatchMapper {
@@ -77,10 +79,22 @@ final class WatchMapper {
                         .build();
     }
 
+    private static AddressConflict.Party party(Party party) {
+        return AddressConflict.Party.newBuilder()
+                .setSubscriberId(party.subscriber())
+                .setBng(party.bng())
+                .setSessionId(party.sessionId())
+                .build();
+    }
+
     private static KeyValue keyValue(Watched value) {
         KeyValue.Builder out = KeyValue.newBuilder().setKey(value.key()).setInstance(value.instance());
         if (value instanceof Watched.Held held) {
             out.setAllocation(ProtoMapper.allocation(held.holding()));
+            held.conflicts()
+                    .forEach(conflict -> out.addConflictsBuilder()
+                            .setHolder(party(conflict.holder()))
+                            .setReporter(party(conflict.reporter())));
         } else if (value instanceof Watched.Configured configured) {
             out.setPool(Pool.newBuilder()
                     .setSpec(ProtoMapper.spec(configured.pool().spec()))

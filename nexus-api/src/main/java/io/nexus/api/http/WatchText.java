@@ -7,6 +7,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.watch.WatchChange;
 import io.nexus.api.watch.WatchEvent;
 import io.nexus.api.watch.Watched;
+import io.nexus.statemachine.model.AddressConflict;
 import java.util.List;
 
 /**
@@ -83,7 +84,13 @@ final class WatchText {
 
     private static JsonNode value(Watched value) {
         if (value instanceof Watched.Held held) {
-            return ApiV1Json.allocation(held.holding());
+            ObjectNode json = ApiV1Json.allocation(held.holding());
+            for (AddressConflict conflict : held.conflicts()) {
+                ObjectNode both = json.withArrayProperty("conflicts").addObject();
+                party(both.putObject("holder"), conflict.holder());
+                party(both.putObject("reporter"), conflict.reporter());
+            }
+            return json;
         } else if (value instanceof Watched.Configured configured) {
             return ApiV1Json.pool(configured.pool());
         } else if (value instanceof Watched.Level level) {
@@ -96,6 +103,10 @@ final class WatchText {
             return CatalogueJson.group(grouped.group());
         }
         return ((Watched.Plain) value).json();
+    }
+
+    private static void party(ObjectNode json, AddressConflict.Party party) {
+        json.put("subscriber_id", party.subscriber()).put("bng", party.bng()).put("session_id", party.sessionId());
     }
 
     private static void id(StringBuilder out, String token) {

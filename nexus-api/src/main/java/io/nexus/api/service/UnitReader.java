@@ -214,7 +214,8 @@ public final class UnitReader {
                         ? row.owner().subscriber() + " has it for good"
                         : row.owner().subscriber() + " has it until " + time(row.expiresAtMillis())
                                 + " unless it renews";
-        return new Facts(state, row.owner(), row.allocatedAtMillis(), row.expiresAtMillis(), why);
+        return new Facts(
+                state, row.owner(), row.allocatedAtMillis(), row.expiresAtMillis(), why + LeaseUsageText.of(row));
     }
 
     private static Facts left(FormerRow left, long nowMillis) {
@@ -224,7 +225,7 @@ public final class UnitReader {
             return facts(
                     State.DECLINED,
                     left,
-                    "it rests until " + free + ": " + who + " found it in use, or it was"
+                    "it rests until " + free + ": " + who + " found it in use, another line reported it, or it was"
                             + " reserved soon after its use");
         }
         if (left.freeAtMillis() <= nowMillis) {

@@ -10,6 +10,8 @@ import io.nexus.crdt.Step;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.codec.GroupEntryCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
+import io.nexus.statemachine.model.AddressConflict;
+import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -247,6 +249,10 @@ public final class WatchHub implements CommitListener, FeedListener {
     }
 
     static Watched.Held held(PoolEntry pool, byte[] key, byte[] value) {
-        return new Watched.Held(new Holding(AllocationRow.decode(value).toAllocation(pool, RowKeys.unit(key)), pool));
+        AllocationRow row = AllocationRow.decode(value);
+        Allocation allocation = row.toAllocation(pool, RowKeys.unit(key));
+        return new Watched.Held(
+                new Holding(allocation, pool),
+                AddressConflict.of(allocation.prefix(), row.owner().subscriber(), row.attachment(), row.usage()));
     }
 }

@@ -3,6 +3,7 @@ package io.nexus.api.watch;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.keyspace.KeyPath;
 import io.nexus.api.service.Holding;
+import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
@@ -23,8 +24,12 @@ public sealed interface Watched {
         return KeyPath.parse("key", key()).elements();
     }
 
-    /** An allocation, with its pool. */
-    record Held(Holding holding) implements Watched {
+    /** An allocation, with its pool and the sessions of other lines that report its address. */
+    record Held(Holding holding, List<AddressConflict> conflicts) implements Watched {
+        public Held(Holding holding) {
+            this(holding, List.of());
+        }
+
         @Override
         public String key() {
             return KeyPath.of(

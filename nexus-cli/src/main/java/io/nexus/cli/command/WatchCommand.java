@@ -3,6 +3,7 @@ package io.nexus.cli.command;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.nexus.api.v1.AddressConflict;
 import io.nexus.api.v1.Change;
 import io.nexus.api.v1.KeyValue;
 import io.nexus.api.v1.Resync;
@@ -16,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -162,6 +164,16 @@ final class WatchCommand implements Callable<Integer> {
         return "PUT     " + text(change.getEntry()) + was(change);
     }
 
+    private static String conflicts(KeyValue entry) {
+        return entry.getConflictsList().stream()
+                .map(conflict -> "  CONFLICT: " + party(conflict.getHolder()) + " and " + party(conflict.getReporter()))
+                .collect(Collectors.joining());
+    }
+
+    private static String party(AddressConflict.Party party) {
+        return party.getSubscriberId() + " (session " + party.getSessionId() + " at " + party.getBng() + ")";
+    }
+
     private static String was(Change change) {
         return change.getPrevious().hasAllocation()
                 ? "  was " + change.getPrevious().getAllocation().getSubscriberId()
@@ -175,7 +187,8 @@ final class WatchCommand implements Callable<Integer> {
                         + Texts.type(entry.getAllocation())
                         + (entry.getAllocation().getExpiresAt() == 0
                                 ? ""
-                                : " until " + Texts.time(entry.getAllocation().getExpiresAt()));
+                                : " until " + Texts.time(entry.getAllocation().getExpiresAt()))
+                        + conflicts(entry);
             case POOL ->
                 entry.getKey() + "  " + PoolCommand.addresses(entry.getPool().getSpec());
             case THRESHOLD ->

@@ -1,9 +1,21 @@
 package io.nexus.statemachine.model;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Accounting shows two sessions on one address. */
 public record AddressConflict(Prefix address, Party holder, Party reporter) {
+    /** The conflicts that a lease records: one for each session of another line that reports its address. */
+    public static List<AddressConflict> of(Prefix address, String subscriber, Attachment attachment, LeaseUsage usage) {
+        return usage.sessions().stream()
+                .filter(session -> session.state() == AccountingSession.State.FOREIGN)
+                .map(session -> new AddressConflict(
+                        address,
+                        Party.holder(subscriber, attachment, usage.latestUser()),
+                        new Party(session.related(), session.bng().describe(), session.id())))
+                .toList();
+    }
+
     /**
      * One of the two sessions. Empty text is unknown.
      *
