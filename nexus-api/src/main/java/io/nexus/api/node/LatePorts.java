@@ -217,6 +217,12 @@ final class LatePorts {
         }
 
         @Override
+        public boolean leads(List<String> poolIds) {
+            Ports running = ports;
+            return running != null && running.lookups.leads(poolIds);
+        }
+
+        @Override
         public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
             return running(lookups -> lookups.past(question, demand, deadlineNanos));
         }

@@ -138,6 +138,14 @@ public final class LocalLookups implements Lookups {
     }
 
     @Override
+    public boolean leads(List<String> poolIds) {
+        return poolIds.stream()
+                .map(sources.directory::byId)
+                .allMatch(pool ->
+                        pool != null && sources.groups.group(pool.segment()).leaderReady());
+    }
+
+    @Override
     public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
         return guarded(() -> {
             TokenRules.requireSegment(demand.token(), sources.cluster.plan());

@@ -40,8 +40,13 @@ public interface Lookups {
     /** What exactly this subscriber id holds by this node's own store. Nobody is asked, also where nothing is found: it may be behind. */
     CompletableFuture<Answer> known(String subscriber);
 
-    /** The spelling under which to store a subscriber's first allocation in these pools, by the local replicas. */
+    /** The spelling under which to allocate to a subscriber in these pools, by the local replicas. */
     CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds);
+
+    /** Whether this node believes that it leads the segments of all these pools. No quorum has confirmed that. */
+    default boolean leads(List<String> poolIds) {
+        return false;
+    }
 
     /**
      * Who had an address at some moment of a time span. Of what the store may not have yet, the owners are waited for; if

@@ -60,13 +60,18 @@ final class SubscriberResolver {
         if (!Ids.isMac(id)) {
             return CompletableFuture.completedFuture(given);
         }
+        List<String> poolIds = poolIds(poolId);
+        if (ip.isEmpty() && lookups.leads(poolIds)) {
+            // A leader has applied every acknowledged write, so it needs no read barrier.
+            return lookups.spellingInUse(id, poolIds).thenApply(stored -> renamed(given, stored));
+        }
         return held(id, poolId, deadlineNanos)
                 .thenCompose(held -> {
                     if (!ip.isEmpty()) {
                         return CompletableFuture.completedFuture(contains(held, ip) ? holder(held) : id);
                     }
                     return held.isEmpty()
-                            ? lookups.spellingInUse(id, poolIds(poolId))
+                            ? lookups.spellingInUse(id, poolIds)
                             : CompletableFuture.completedFuture(holder(held));
                 })
                 .thenApply(stored -> renamed(given, stored));

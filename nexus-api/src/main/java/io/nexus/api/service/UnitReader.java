@@ -96,23 +96,31 @@ public final class UnitReader {
     }
 
     /**
-     * The spelling for a subscriber's first allocation in these pools: one that holds an address elsewhere, else one that
-     * may return to an address here. The given spelling is kept if there is neither, or if it has a reservation here.
+     * The spelling for an allocation in these pools: one that holds an address here, else one that holds an address
+     * elsewhere, else one that may return to an address here. A reservation for the given spelling overrides the last two.
      */
     public String spellingInUse(String subscriber, List<String> poolIds) {
-        String holding = null;
+        String elsewhere = null;
         String returning = null;
         for (String spelling : Ids.spellings(subscriber)) {
             List<UnitView> views = indexed(spelling);
-            if (holdsAny(spelling, views)) {
-                holding = spelling;
-                break;
+            if (views.isEmpty()) {
+                continue;
             }
-            if (returning == null && views.stream().anyMatch(view -> poolIds.contains(view.poolId()))) {
+            List<UnitView> here = views.stream()
+                    .filter(view -> poolIds.contains(view.poolId()))
+                    .toList();
+            if (holdsAny(spelling, here)) {
+                return spelling;
+            }
+            if (elsewhere == null && holdsAny(spelling, views)) {
+                elsewhere = spelling;
+            }
+            if (returning == null && !here.isEmpty()) {
                 returning = spelling;
             }
         }
-        String used = holding == null ? returning : holding;
+        String used = elsewhere == null ? returning : elsewhere;
         return used == null || used.equals(subscriber) || hasReservation(subscriber, poolIds) ? subscriber : used;
     }
 

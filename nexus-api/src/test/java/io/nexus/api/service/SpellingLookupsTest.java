@@ -68,6 +68,19 @@ final class SpellingLookupsTest extends LookupFixture {
         assertThat(stored.subscriber()).isEqualTo(DASHES);
     }
 
+    @Test
+    void onlyAFollowerAsksTheLeaderBeforeAFirstAllocation() {
+        one.allocate(V4, DASHES);
+        lab.cannotProve.add("a");
+        Identity given = Identity.of(COLONS);
+        assertThat(join(new SubscriberResolver(a.lookups, groups).forAllocation(given, "v4", "", soon())))
+                .isEqualTo(Identity.of(DASHES));
+
+        lab.cannotProve.clear();
+        assertThat(join(new SubscriberResolver(c.lookups, groups).forAllocation(given, "v4", "", soon())))
+                .isEqualTo(Identity.of(DASHES));
+    }
+
     private static List<String> holders(Answer answer) {
         return answer.allocations().stream()
                 .map(allocation -> allocation.owner().subscriber())
