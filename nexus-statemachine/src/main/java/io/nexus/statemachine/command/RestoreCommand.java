@@ -1,10 +1,13 @@
 package io.nexus.statemachine.command;
 
 import io.nexus.crdt.RowChange;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.List;
 
 /** What brings a backup back. Each command may be decided again; what is newer than the backup is never changed. */
@@ -42,6 +45,21 @@ public sealed interface RestoreCommand extends Command.Further {
             implements OfSegment {
         public RestoreRows {
             rows = List.copyOf(rows);
+        }
+
+        /** A replica of the first release cannot decode a lease with RADIUS sessions. */
+        @Override
+        public int requiredFeatureLevel() {
+            for (RowChange row : rows) {
+                byte[] value = row.value();
+                if (RowKeys.isAllocation(row.key())
+                        && value != null
+                        && value.length > 0
+                        && value[0] >= UnitRow.VERSION_SESSIONS) {
+                    return FeatureLevel.LEVEL_1;
+                }
+            }
+            return FeatureLevel.BASE;
         }
     }
 

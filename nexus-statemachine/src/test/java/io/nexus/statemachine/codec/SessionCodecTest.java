@@ -1,0 +1,138 @@
+package io.nexus.statemachine.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexus.crdt.RowChange;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.RestoreCommand;
+import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.AddressConflict;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.RowKeys;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Pins the durable bytes of the session commands and of a lease with sessions. */
+final class SessionCodecTest {
+    private static final HexFormat HEX = HexFormat.of();
+    private static final Bng BNG = new Bng("n", "a", "", "s");
+    private static final String BNG_BYTES = "016e" + "0161" + "00" + "0173";
+    private static final AccessLine LINE = new AccessLine(1, 0, 0, 0, 2, 0);
+    private static final String LINE_BYTES = "11" + "0000000000000001" + "0000000000000002";
+    private static final LeaseUsage.Binding BINDING = new LeaseUsage.Binding(LINE, 2, true, 3, 4);
+    private static final String BINDING_BYTES = LINE_BYTES + "020103" + "00000004";
+    private static final AllocationRow PLAIN =
+            new AllocationRow(AllocType.SESSION, 1, 0, 0, 0, Identity.of("u"), new byte[0], 1, 1, 9);
+    private static final LeaseUsage USAGE = new LeaseUsage(
+            BINDING,
+            List.of(
+                    new AccountingSession(State.OPEN, BNG, "i", "p", 5, 0, 2, 1, 9),
+                    new AccountingSession(State.PENDING, BNG, "", "", 0, 6, 0, 2, 9)));
+
+    private static void assertBytes(Command command, String hex) {
+        byte[] bytes = HEX.parseHex("02" + hex);
+        assertThat(HEX.formatHex(CommandCodec.encode(command))).isEqualTo("02" + hex);
+        assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes)))
+                .usingRecursiveComparison()
+                .isEqualTo(command);
+        for (int length = 0; length < bytes.length; length++) {
+            ByteBuffer cut = ByteBuffer.wrap(Arrays.copyOf(bytes, length));
+            assertThatThrownBy(() -> CommandCodec.decode(cut)).isInstanceOf(MalformedBytes.class);
+        }
+    }
+
+    @Test
+    void login() {
+        Command step = new Command.Allocate(1, Identity.of("u"), new byte[0], null, null, 9);
+        assertBytes(
+                new SessionCommand.Login(step, new LoginAttempt(BINDING, BNG, "i", 5, 6, 9, true)),
+                "64" + BINDING_BYTES + BNG_BYTES + "0169" + "0000000000000005" + "0000000000000006" + "0901"
+                        + HEX.formatHex(CommandCodec.encode(step)).substring(2));
+        assertBytes(new SessionCommand.RollBackLogin(1, "u", 6), "65" + "01" + "0175" + "0000000000000006");
+    }
+
+    @Test
+    void report() {
+        SessionReport report = new SessionReport(
+                Set.of(SessionReport.Flag.STOP, SessionReport.Flag.RESOLVED),
+                "u",
+                BNG,
+                LINE,
+                new Attachment("g", "c"),
+                "i",
+                "p",
+                5,
+                2,
+                7,
+                8);
+        assertBytes(
+                new SessionCommand.Report(1, report, List.of(), -1, true, false, 9),
+                "6601" + "09" + "0175" + BNG_BYTES + LINE_BYTES + "01670163" + "01690170" + "0000000000000005" + "0207"
+                        + "0000000000000008" + "00" + "01" + "0100" + "09");
+    }
+
+    @Test
+    void restart() {
+        assertBytes(new SessionCommand.FindBngs(1, BNG), "6701" + BNG_BYTES);
+        assertBytes(new SessionCommand.EndBngSessions(1, BNG, true, 7, 8), "6801" + BNG_BYTES + "010708");
+    }
+
+    @Test
+    void outcomes() {
+        Prefix address = AddressText.parseAddress("10.0.0.1").get();
+        AddressConflict.Party party = new AddressConflict.Party("u", "n", "i");
+        Outcome reported = new Outcome.Reported(
+                List.of(new LeaseMatch("u", BINDING, 5, true, false)),
+                List.of(new AddressConflict(address, party, new AddressConflict.Party("v", "", ""))),
+                true,
+                Outcome.Rejected.because(Reason.ADDRESS_TAKEN, "taken"));
+        for (Outcome outcome : List.of(reported, new Outcome.BngsFound(List.of(BNG)))) {
+            assertThat(OutcomeCodec.decode(ByteBuffer.wrap(OutcomeCodec.encode(outcome))))
+                    .isEqualTo(outcome);
+        }
+    }
+
+    @Test
+    void row() {
+        byte[] bytes = PLAIN.withUsage(USAGE, 0, 0).encode();
+
+        assertThat(HEX.formatHex(bytes))
+                .isEqualTo("05" + HEX.formatHex(PLAIN.encode()).substring(2) + "0008" + "01" + BINDING_BYTES + "02"
+                        + "23" + BNG_BYTES + "01690170" + "0000000000000005" + "020108"
+                        + "50" + "0000" + "0000000000000006" + "000207");
+        assertThat(AllocationRow.decode(bytes).usage()).isEqualTo(USAGE);
+    }
+
+    @Test
+    void restoringARowWithSessions_needsFeatureLevelOne() {
+        assertThat(restore(PLAIN).requiredFeatureLevel()).isEqualTo(FeatureLevel.BASE);
+        assertThat(restore(PLAIN.withUsage(USAGE, 0, 0)).requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_1);
+    }
+
+    private static Command restore(AllocationRow row) {
+        RowChange change = new RowChange(RowKeys.allocation(1, 2), row.encode());
+        return new RestoreCommand.RestoreRows(1, 1, 0, 1, List.of(change), Restoration.Stage.SERVING);
+    }
+}
