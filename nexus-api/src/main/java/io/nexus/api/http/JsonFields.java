@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.nexus.api.error.Problem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -195,12 +196,16 @@ final class JsonFields {
     /**
      * Every field as texts, whatever it is: {@code "a": 1}, {@code "a": [1, 2]} and {@code "a": {"value": [1, 2]}} alike,
      * as RADIUS servers write attributes. Values of the type {@code octets} are returned in {@code 0x} hex, although
-     * FreeRADIUS 3.2.5 and later write them like strings.
+     * FreeRADIUS 3.2.5 and later write them like strings. {@code "a": {"hex": "6100"}} gives a string by its octets.
      */
     Map<String, List<String>> attributes() {
         Map<String, List<String>> attributes = new TreeMap<>();
         object.properties().forEach(field -> {
             JsonNode node = field.getValue().isObject() ? field.getValue().path("value") : field.getValue();
+            String hex = field.getValue().path("hex").asText();
+            if (hex.matches("(?:\\p{XDigit}{2})++")) {
+                node = TextNode.valueOf(new String(HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1));
+            }
             boolean isOctets = field.getValue().path("type").asText().equals("octets");
             List<String> values = new ArrayList<>();
             (node.isArray() ? node : MAPPER.createArrayNode().add(node)).forEach(value -> {
