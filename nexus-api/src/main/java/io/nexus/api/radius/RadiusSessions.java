@@ -133,6 +133,20 @@ public final class RadiusSessions {
                         .isPresent());
     }
 
+    /** Like {@link #reported}, but a record that shows the session's live parent stays as it is. */
+    CompletableFuture<Void> reportedUnlessParentIsShown(RadiusPacket packet, long deadlineNanos) {
+        String parent = packet.parentSessionId();
+        if (parent.isEmpty()) {
+            return reported(packet, deadlineNanos);
+        }
+        return recorded(packet)
+                .thenCompose(found -> found.filter(view -> !isStopped(view)
+                                        && parent.equals(view.fields().get("session_id")))
+                                .isPresent()
+                        ? CompletableFuture.completedFuture(null)
+                        : reported(packet, deadlineNanos));
+    }
+
     /** The gateway says that the session is there. */
     CompletableFuture<Void> reported(RadiusPacket packet, long deadlineNanos) {
         return put(packet, "active", ip(packet), beganSeconds(packet), "", deadlineNanos)

@@ -130,7 +130,7 @@ final class SessionAccounting {
         if (!report.is(Flag.STOP)) {
             return report.is(Flag.SERVICE)
                     ? CompletableFuture.completedFuture(null)
-                    : records.reported(recorded, deadlineNanos);
+                    : records.reportedUnlessParentIsShown(recorded, deadlineNanos);
         }
         boolean isOffline = matches.isEmpty()
                 ? !showsAnother && !report.is(Flag.SERVICE)
