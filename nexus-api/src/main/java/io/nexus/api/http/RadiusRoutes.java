@@ -82,6 +82,10 @@ final class RadiusRoutes {
         if (!source.isEmpty()) {
             attributes.put("Packet-Src-IP-Address", List.of(source));
         }
+        long eventSeconds = exchange.whole("event_at");
+        if (eventSeconds != 0) {
+            attributes.put("Event-Timestamp", List.of(Long.toString(eventSeconds)));
+        }
         return new RadiusPacket(
                 attributes, text(exchange.query("subscriber_id")), text(exchange.query("gateway_id")), receivedSeconds);
     }

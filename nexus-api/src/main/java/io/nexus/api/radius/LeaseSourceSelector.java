@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * reply names, then the first of the login's pools that serves the attribute. Thread-safe, never blocks.
  */
 final class LeaseSourceSelector {
+    /** RFC 2865, section 5.8: this Framed-IP-Address asks for an address from a pool. */
+    private static final String ANY_ADDRESS = "255.255.255.254";
+
     private final PoolService pools;
     private final CatalogueServices catalogue;
     private final LineLeaseService leases;
@@ -68,7 +71,9 @@ final class LeaseSourceSelector {
             RadiusPacket packet, Map<RadiusAttribute, LeaseSource> dynamic, String space) {
         List<LeaseSource> selected = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
-            List<String> given = packet.values("reply:" + attribute.text());
+            List<String> given = packet.values("reply:" + attribute.text()).stream()
+                    .filter(text -> !text.equals(ANY_ADDRESS))
+                    .toList();
             LeaseSource source = dynamic.get(attribute);
             if (given.isEmpty() && source != null) {
                 selected.add(source);

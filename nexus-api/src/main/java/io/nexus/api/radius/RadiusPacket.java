@@ -113,15 +113,6 @@ public record RadiusPacket(
         return LineAttributes.callerId(this);
     }
 
-    /**
-     * The access node's circuit id and remote id together, for comparison; empty if both are unknown. A packet may lack one
-     * of the two although another packet of the same line has both.
-     */
-    String agentCircuit() {
-        String remoteId = agentRemoteId();
-        return remoteId.isEmpty() ? agentCircuitId() : agentCircuitId() + "\n" + remoteId;
-    }
-
     /** The access node's circuit id, of any length; empty if unknown. */
     String agentCircuitId() {
         return LineAttributes.agentCircuitId(this);

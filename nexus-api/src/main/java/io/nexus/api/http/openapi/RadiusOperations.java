@@ -41,6 +41,7 @@ final class RadiusOperations {
                 packet("radiusAccounting", "Keep or release addresses as Acct-Status-Type says")
                         .query("space", text(), "address space of the packet's addresses, default: default")
                         .query("received_at", whole(), "when the RADIUS server received it, Unix seconds; missing: now")
+                        .query("event_at", whole(), "Event-Timestamp in Unix seconds; missing: that of the body")
                         .empty(204, "done")
                         .fails(ApiOperations.GRANTS)
                         .decided());
