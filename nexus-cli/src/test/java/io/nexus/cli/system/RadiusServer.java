@@ -1,5 +1,8 @@
 package io.nexus.cli.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -9,17 +12,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** FreeRADIUS as it is installed here, on loopback, with the configuration that comes with Nexus. One thread. */
 final class RadiusServer implements AutoCloseable {
-    private static final Path SHIPPED =
+    static final Path SHIPPED =
             Path.of("").toAbsolutePath().getParent().resolve("conf").resolve("freeradius");
     private static final String SECRET = "testing123";
     private static final Path REST_MODULE = Path.of("/usr/lib/freeradius/rlm_rest.so");
     private static final List<String> PROGRAMS = List.of("freeradius", "radclient");
+    /** radclient starts for each packet, and loading all dictionaries would take most of its time. */
+    private static final List<String> CLIENT_DICTIONARIES = List.of(
+            "rfc2865",
+            "rfc2866",
+            "rfc2869",
+            "rfc3162",
+            "rfc4679",
+            "rfc4818",
+            "rfc6911",
+            "alcatel.sr",
+            "cisco",
+            "erx",
+            "microsoft");
 
     private final Path dir;
     private final int authPort = freePort();
@@ -29,28 +47,45 @@ final class RadiusServer implements AutoCloseable {
     /**
      * Starts it and waits until it takes requests.
      *
+     * @param shipped the directory {@code conf/freeradius} of this build or of a release
      * @param nodes HTTP addresses of three nodes
+     * @param users entries of the users file; every user has the same password
      */
-    RadiusServer(Path dir, List<String> nodes) throws IOException {
+    RadiusServer(Path dir, Path shipped, List<String> nodes, String users) throws IOException {
         this.dir = dir;
-        copyConfiguration(nodes);
-        Files.writeString(dir.resolve("users"), "DEFAULT Cleartext-Password := \"secret\"\n");
+        copyConfiguration(shipped, nodes);
+        Files.writeString(
+                dir.resolve("users"), "DEFAULT Cleartext-Password := \"secret\"\n\tFall-Through = yes\n" + users);
+        Files.write(
+                Files.createDirectories(dir.resolve("client")).resolve("dictionary"),
+                CLIENT_DICTIONARIES.stream()
+                        .map(name -> "$INCLUDE /usr/share/freeradius/dictionary." + name)
+                        .toList());
         Files.writeString(dir.resolve("radiusd.conf"), configuration());
-        process = new ProcessBuilder("freeradius", "-f", "-xx", "-l", "stdout", "-d", dir.toString())
+        ProcessBuilder builder = new ProcessBuilder(
+                        executable("freeradius").orElseThrow(), "-f", "-xx", "-l", "stdout", "-d", dir.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(dir.resolve("log").toFile())
-                .start();
+                .redirectOutput(dir.resolve("log").toFile());
+        builder.environment().put("TZ", "CST-8"); // rlm_rest prints dates in local time
+        process = builder.start();
         awaitReady();
+    }
+
+    /** Skips the calling test if FreeRADIUS is not installed, or fails it if {@code nexus.radius.required} is true. */
+    static void requireInstalled() {
+        List<String> missing = missing();
+        String advice = "install freeradius, freeradius-rest and freeradius-utils to run it";
+        if (Boolean.getBoolean("nexus.radius.required")) {
+            assertThat(missing).as(advice).isEmpty();
+        }
+        assumeThat(missing).as("SKIPPED: " + advice).isEmpty();
     }
 
     /** What is missing here to run it; empty: nothing. */
     static List<String> missing() {
         List<String> missing = new ArrayList<>();
         for (String program : PROGRAMS) {
-            boolean isThere = Stream.of(System.getenv("PATH").split(":"), new String[] {"/usr/sbin"})
-                    .flatMap(Stream::of)
-                    .anyMatch(path -> Files.isExecutable(Path.of(path, program)));
-            if (!isThere) {
+            if (executable(program).isEmpty()) {
                 missing.add(program);
             }
         }
@@ -60,40 +95,69 @@ final class RadiusServer implements AutoCloseable {
         return missing;
     }
 
-    /** Logs a user in, as a gateway does; the answer as radclient prints it. */
-    String access(String user, String... attributes) throws IOException {
-        return send("auth", authPort, "User-Name = \"" + user + "\"\nUser-Password = \"secret\"\n", attributes);
+    private static Optional<String> executable(String program) {
+        return Stream.of(System.getenv("PATH").split(":"), new String[] {"/usr/sbin"})
+                .flatMap(Stream::of)
+                .map(path -> Path.of(path, program))
+                .filter(Files::isExecutable)
+                .map(Path::toString)
+                .findFirst();
     }
 
-    /** Reports a session, or with an empty user the gateway itself. */
-    String accounting(String type, String user, String... attributes) throws IOException {
-        String about = user.isEmpty() ? "" : "User-Name = \"" + user + "\"\n";
-        return send("acct", accountingPort, about + "Acct-Status-Type = " + type + "\n", attributes);
+    /** Sends an Access-Request with the right password. A Called-Station-Id becomes the user's Pool-Name. */
+    RadiusAnswer access(Map<String, String> attributes) {
+        return send("auth", authPort, "User-Password = \"secret\"\n", attributes);
+    }
+
+    RadiusAnswer accounting(String type, Map<String, String> attributes) {
+        return send("acct", accountingPort, "Acct-Status-Type = " + type + "\n", attributes);
     }
 
     String log() throws IOException {
         return Files.readString(dir.resolve("log"));
     }
 
-    private String send(String command, int port, String packet, String... attributes) throws IOException {
-        Process client = new ProcessBuilder(
-                        "radclient", "-x", "-r", "1", "-t", "15", "127.0.0.1:" + port, command, SECRET)
-                .redirectErrorStream(true)
-                .start();
-        String text = packet + "NAS-Identifier = \"bng-1\"\n" + String.join("\n", attributes) + "\n";
-        client.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
-        client.getOutputStream().close();
-        return new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    private RadiusAnswer send(String command, int port, String firstLine, Map<String, String> attributes) {
+        StringBuilder packet = new StringBuilder(firstLine);
+        // In single quotes, radclient expands nothing but the backslash and the quote.
+        attributes.forEach((name, value) -> packet.append(name)
+                .append(" = '")
+                .append(value.replace("\\", "\\\\").replace("'", "\\'"))
+                .append("'\n"));
+        try {
+            Process client = new ProcessBuilder(
+                            "radclient",
+                            "-D",
+                            dir.resolve("client").toString(),
+                            "-d",
+                            dir.toString(),
+                            "-x",
+                            "-r",
+                            "1",
+                            "-t",
+                            "20",
+                            "127.0.0.1:" + port,
+                            command,
+                            SECRET)
+                    .redirectErrorStream(true)
+                    .start();
+            client.getOutputStream().write(packet.toString().getBytes(StandardCharsets.UTF_8));
+            client.getOutputStream().close();
+            return RadiusAnswer.parse(new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    private void copyConfiguration(List<String> nodes) throws IOException {
-        try (Stream<Path> files = Files.walk(SHIPPED)) {
+    private void copyConfiguration(Path shipped, List<String> nodes) throws IOException {
+        try (Stream<Path> files = Files.walk(shipped)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String text = Files.readString(file);
                 for (int i = 0; i < nodes.size(); i++) {
                     text = text.replace("n" + (i + 1) + ".example.net:9001", nodes.get(i));
                 }
-                Path copy = dir.resolve(SHIPPED.relativize(file).toString());
+                assertThat(text).as("%s names only loopback nodes", file).doesNotContain("example.net");
+                Path copy = dir.resolve(shipped.relativize(file).toString());
                 Files.createDirectories(copy.getParent());
                 Files.writeString(copy, text);
             }
@@ -108,6 +172,7 @@ final class RadiusServer implements AutoCloseable {
                 logdir = %1$s
                 run_dir = %1$s
                 libdir = /usr/lib/freeradius
+                proxy_requests = no
                 thread pool {
                   start_servers = 2
                   max_servers = 4
@@ -146,6 +211,9 @@ final class RadiusServer implements AutoCloseable {
                     port = %4$d
                   }
                   authorize {
+                    update control {
+                      &Pool-Name := &Called-Station-Id
+                    }
                     files
                     pap
                   }

@@ -1,98 +1,352 @@
 package io.nexus.cli.system;
 
+import static io.nexus.cli.system.RadiusLine.ADDRESS;
+import static io.nexus.cli.system.RadiusLine.CALLER;
+import static io.nexus.cli.system.RadiusLine.CLASS;
+import static io.nexus.cli.system.RadiusLine.POOLS;
+import static io.nexus.cli.system.RadiusLine.PORT_ID;
+import static io.nexus.cli.system.RadiusLine.PREFIX;
+import static io.nexus.cli.system.RadiusLine.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.assertj.core.api.Assertions.entry;
 
-import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Allocation;
-import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.Isp;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.api.v1.PutIspRequest;
-import io.nexus.cli.demo.InnerNode;
+import io.nexus.cli.demo.DemoCluster;
+import io.nexus.cli.demo.NodeProcess;
+import io.nexus.cli.system.RadiusLab.Pool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/RADIUS.md says, with a real FreeRADIUS between gateway and node. Skipped where there is none. */
-class RadiusSystemTest {
-    /** Nobody listens there: the next node is asked. */
-    private static final String AWAY = "127.0.0.1:1";
+/**
+ * What docs/RADIUS.md says, with a real FreeRADIUS between the BNGs and three nodes. The first test kills the node that
+ * FreeRADIUS asks first, so the others run on a bare quorum. The last test kills the rest.
+ */
+class RadiusSystemTest extends RadiusSessionCases {
+    private static final String USERS = """
+            taken
+            \tFramed-IP-Address = 10.3.0.2
+            registered
+            \tFramed-IP-Address = 10.3.1.2
+            static4
+            \tFramed-IP-Address = 203.0.113.9
+            static6
+            \tDelegated-IPv6-Prefix = 2001:db8:ffff:100::/56
+            local
+            \tFramed-Pool = "on-the-bng"
+            admin@named.example
+            \tService-Type = Administrative-User
+            debtor@named.example
+            \tFramed-Pool = "suspended"
+            elsewhere@named.example
+            \tFramed-Pool = "on-the-bng"
+            cisco@named.example
+            \tCisco-AVPair = "ip:addr-pool=suspended"
+            any
+            \tFramed-IP-Address = 255.255.255.254,
+            \tClass = 0x6f776e
+            """;
 
-    private static final String JANE = "jane@acme.example";
+    private DemoCluster cluster;
+    private RadiusLab lab;
+
+    @BeforeAll
+    void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws IOException {
+        RadiusServer.requireInstalled();
+        Path launcher = Path.of(System.getProperty("nexus.launcher"));
+        cluster = new DemoCluster(3, dir, FreePorts.base(), launcher, Map.of("NEXUS_SEGMENTS", "3"));
+        cluster.start();
+        lab = new RadiusLab(cluster, dir.resolve("radius"), RadiusServer.SHIPPED, USERS);
+        cluster.awaitReady(Duration.ofMinutes(2), text -> {});
+    }
+
+    @AfterAll
+    void stop() {
+        if (cluster != null) {
+            cluster.nodes().forEach(NodeProcess::kill);
+        }
+        if (lab != null) {
+            lab.close();
+        }
+    }
+
+    @Override
+    RadiusLab lab() {
+        return lab;
+    }
 
     @Test
-    void sessions_getTheirAddresses_keepThem_andGiveThemBack(@TempDir Path dir) throws IOException {
-        assumeThat(RadiusServer.missing())
-                .as("SKIPPED: install freeradius, freeradius-rest and freeradius-utils to run it")
-                .isEmpty();
-        try (InnerNode node = new InnerNode(dir.resolve("data"));
-                NexusClient nexus = new NexusClient(List.of(node.grpc()), Duration.ofSeconds(10));
-                RadiusServer radius = new RadiusServer(dir, List.of(AWAY, node.http(), node.http()))) {
-            configure(nexus);
+    @Order(1)
+    void linesAndSessions_surviveTheNodeThatServedThem() {
+        Pool pool = lab.pool();
+        RadiusLine first = pool.line("shared", 1).up(false);
+        RadiusLine second = pool.line("shared", 2).up(true);
+        RadiusLine service = first.with(SESSION, "F1").start();
+        RadiusLine old = pool.line("redials").up(false);
+        RadiusLine next = old.redial().without(SESSION).login(false);
 
-            String accepted = radius.access(JANE, "NAS-Port-Id = \"1/2/3\"");
-            assertThat(accepted)
-                    .as(radius.log())
-                    .contains("Access-Accept", "Framed-IP-Address = 10.0.0.2", "Session-Timeout = 86400")
-                    .contains("Delegated-IPv6-Prefix = 2001:db8::/56", "Acct-Interim-Interval = 300")
-                    .contains("MS-Primary-DNS-Server = 10.0.0.1");
-            assertThat(held(nexus, JANE))
-                    .hasSize(2)
-                    .allMatch(one -> one.getGatewayId().equals("bng-1")
-                            && one.getCircuitId().equals("1/2/3"));
-            assertThat(radius.access("joe@acme.example")).contains("Access-Reject");
+        cluster.node("n1").kill();
+        lab.awaitLeaders();
 
-            String address = "Framed-IP-Address = 10.0.0.2";
-            String session = "Acct-Session-Id = \"s1\"";
-            for (String type : List.of("Start", "Interim-Update")) {
-                assertThat(radius.accounting(type, JANE, address, session)).contains("Accounting-Response");
-            }
-            assertThat(radius.accounting("Start", "joe@acme.example", address))
-                    .as("somebody else's: the gateway need not repeat it")
-                    .contains("Accounting-Response");
-            assertThat(radius.log()).as("asked of one node").containsOnlyOnce("ADDRESS_TAKEN");
-            assertThat(radius.accounting("Stop", JANE, address, session)).contains("Accounting-Response");
-            assertThat(held(nexus, JANE)).isEmpty();
+        service.stop();
+        old.stop();
+        pool.assertUsedOnlyBy(first, second, next);
+        assertThat(second.redial().login().address()).isEqualTo(second.address());
+        first.stop();
+        pool.assertUsedOnlyBy(second, next);
+    }
 
-            assertThat(radius.access(JANE)).contains("Access-Accept", address);
-            Awaitility.await("what was given in the very second of a restart stays")
-                    .untilAsserted(() -> {
-                        assertThat(radius.accounting("Accounting-On", "")).contains("Accounting-Response");
-                        assertThat(held(nexus, JANE)).isEmpty();
-                    });
+    @Test
+    void sessions_getTheirAddresses_keepThem_andGiveThemBack() throws IOException {
+        Pool pool = lab.pool(PoolSpec.newBuilder().addDns("10.0.0.1").setDefaultTtlSeconds(900));
+        lab.isp(
+                "acme.example",
+                Isp.newBuilder()
+                        .addPools(pool.id())
+                        .addPools(lab.prefixPool(48))
+                        .putRadiusAttributes("Session-Timeout", "86400"));
+        RadiusLine line = pool.line("jane@acme.example").without(POOLS);
+
+        assertThat(line.request().attributes())
+                .containsKeys(ADDRESS, PREFIX, CLASS)
+                .contains(
+                        entry("Session-Timeout", "86400"),
+                        entry("Acct-Interim-Interval", "300"),
+                        entry("MS-Primary-DNS-Server", "10.0.0.1"));
+        RadiusLine jane = line.up().interim();
+        assertThat(lab.leasesOf("jane@acme.example")).hasSize(2);
+
+        int logged = lab.server().log().length();
+        pool.line("joe@acme.example").with(ADDRESS, jane.address()).start();
+        assertThat(lab.server().log().substring(logged))
+                .as("a refused report is acknowledged, and no other node is asked")
+                .containsOnlyOnce("ADDRESS_TAKEN");
+        jane.stop();
+        assertThat(lab.leasesOf("jane@acme.example")).isEmpty();
+    }
+
+    @Test
+    void linesThatOnlyVendorAttributesTellApart_getDifferentAddresses() {
+        Pool pool = lab.pool();
+        RadiusLine bare = pool.line("vendors").without(CALLER, PORT_ID);
+        List<RadiusLine> lines = List.of(
+                        bare.with(SESSION, "V1").with("Cisco-AVPair", "client-mac-address=02ab.0000.0001"),
+                        bare.with(SESSION, "V2").with("ERX-Pppoe-Description", "pppoe 02:ab:00:00:00:02"),
+                        bare.with(SESSION, "V3").with("Alc-Client-Hardware-Addr", "02:ab:00:00:00:03"))
+                .stream()
+                .map(line -> line.up(false))
+                .toList();
+
+        pool.assertUsedOnlyBy(lines.toArray(RadiusLine[]::new));
+        for (RadiusLine line : lines) {
+            assertThat(line.redial().login().address()).isEqualTo(line.address());
         }
     }
 
-    private static void configure(NexusClient nexus) {
-        PoolSpec.Builder addresses = PoolSpec.newBuilder()
-                .setId("v4")
-                .setCidr("10.0.0.0/30")
-                .addDns("10.0.0.1")
-                .setDefaultTtlSeconds(900);
-        PoolSpec.Builder prefixes =
-                PoolSpec.newBuilder().setId("v6").setCidr("2001:db8::/48").setPrefixLength(56);
-        for (PoolSpec.Builder pool : List.of(addresses, prefixes)) {
-            nexus.createPool(CreatePoolRequest.newBuilder().setSpec(pool).build())
-                    .join();
-        }
-        nexus.catalogue()
-                .putIsp(PutIspRequest.newBuilder()
-                        .setIsp(io.nexus.api.v1.Isp.newBuilder()
-                                .setId("acme")
-                                .setRealm("acme.example")
-                                .addPools("v4")
-                                .addPools("v6")
-                                .putRadiusAttributes("Session-Timeout", "86400"))
-                        .build())
-                .join();
+    /** FreeRADIUS fills in the source as the NAS address, which only the current configuration lets Nexus recognise. */
+    @Test
+    void restartWithOnlyTheNasIdentifier_freesTheLeasesOfTheBng() {
+        Pool pool = lab.pool();
+        RadiusLine kept = pool.line(pool.user("ann"), 1).up();
+        RadiusLine ended = pool.line(pool.user("bob"), 2).up();
+
+        restartUntilFreed(ended, RadiusLine.NAS_NAME);
+
+        pool.assertUsedOnlyBy(kept);
     }
 
-    private static List<Allocation> held(NexusClient nexus, String subscriber) {
-        return nexus.lookupBySubscriber(subscriber, ReadAt.OWNER).join().getAllocationsList();
+    /** The server's zone has an ambiguous name, so the time must reach Nexus in Unix seconds. */
+    @Test
+    void restartThatIsReportedLate_keepsTheSessionsSinceItsEventTimestamp() {
+        Pool pool = lab.pool();
+        RadiusLine line = pool.line(pool.user("ann")).up();
+        long loggedIn = lab.lease(line.address()).getLastRenewed();
+        Awaitility.await().until(() -> Instant.now().getEpochSecond() > loggedIn);
+
+        line.with("Event-Timestamp", Long.toString(loggedIn - 60))
+                .accountingOn(RadiusLine.NAS_NAME, RadiusLine.NAS_ADDRESS, "Event-Timestamp");
+
+        pool.assertUsedOnlyBy(line);
+    }
+
+    @Test
+    void shortLease_outlastsThreeReportIntervals() {
+        Pool pool = lab.pool(PoolSpec.newBuilder().setDefaultTtlSeconds(45));
+        RadiusLine line = pool.line("brief");
+
+        RadiusAnswer answer = line.request();
+        long interval = Long.parseLong(answer.attributes().get("Acct-Interim-Interval"));
+        String address = answer.attributes().get(ADDRESS);
+        Allocation granted = lab.lease(address);
+        line.with(ADDRESS, address).start().interim();
+
+        assertThat(interval).isGreaterThanOrEqualTo(60);
+        assertThat(List.of(granted, lab.lease(address)))
+                .allSatisfy(lease -> assertThat(lease.getExpiresAt() - lease.getLastRenewed())
+                        .isGreaterThanOrEqualTo(3 * interval));
+    }
+
+    @Test
+    void loginWithOneFullPool_isRejected_andKeepsNothing() {
+        Pool pool = lab.pool();
+        String full = lab.prefixPool(56);
+        lab.line("holder").with(POOLS, full).up();
+
+        assertRejectedBare(pool.line("dual").with(POOLS, pool.id() + "," + full));
+
+        pool.assertUsedOnlyBy();
+    }
+
+    @Test
+    void ispPolicies_admitAPartialLogin_andRejectASecondLine() {
+        Pool pool = lab.pool();
+        String full = lab.prefixPool(56);
+        lab.line("holder2").with(POOLS, full).up();
+        lab.isp(
+                "strict.example",
+                Isp.newBuilder()
+                        .addPools(pool.id())
+                        .addPools(full)
+                        .setPartialLogin("admit")
+                        .setSecondLine("reject"));
+
+        RadiusLine first = pool.line("cpe@strict.example", 1).without(POOLS).up();
+        assertRejectedBare(pool.line("cpe@strict.example", 2).without(POOLS));
+
+        assertThat(first.attributes()).doesNotContainKey(PREFIX);
+        assertThat(first.redial().login().address()).isEqualTo(first.address());
+        pool.assertUsedOnlyBy(first);
+    }
+
+    @Test
+    void poolsOfOneLength_serveTheAttributesThatTheyName() {
+        lab.create(
+                PoolSpec.newBuilder().setId("link").setCidr("2001:db8:a::/48").setPrefixLength(64));
+        lab.create(PoolSpec.newBuilder()
+                .setId("lan")
+                .setCidr("2001:db8:b::/48")
+                .setPrefixLength(64)
+                .setRadiusAttribute(PREFIX));
+
+        RadiusLine line = lab.line("two64").with(POOLS, "link,lan").up();
+
+        assertThat(line.get("Framed-IPv6-Prefix")).startsWith("2001:db8:a:").endsWith("/64");
+        assertThat(line.get(PREFIX)).startsWith("2001:db8:b:").endsWith("/64");
+        line.stop();
+        assertThat(lab.leasesOf("two64")).isEmpty();
+    }
+
+    @Test
+    void pppPools_giveAllTheirAddresses() {
+        lab.create(PoolSpec.newBuilder().setId("ppp31").setCidr("10.4.0.0/31").setAllAddresses(true));
+        lab.create(PoolSpec.newBuilder()
+                .setId("ppp32")
+                .setCidr("10.4.1.255/32")
+                .setGateway("192.0.2.1")
+                .setAllAddresses(true));
+
+        assertThat(Stream.of("ppp31", "ppp31", "ppp32")
+                        .map(pool -> lab.line("ppp").with(POOLS, pool).up().address()))
+                .containsExactlyInAnyOrder("10.4.0.0", "10.4.0.1", "10.4.1.255");
+        assertRejectedBare(lab.line("ppp").with(POOLS, "ppp31"));
+    }
+
+    @Test
+    void staticAddressThatIsLeased_isRefused() {
+        String pool = lab.create(PoolSpec.newBuilder().setId("taken").setCidr("10.3.0.0/30"));
+        RadiusLine holder = lab.line("dynamic").with(POOLS, pool).up();
+
+        assertRejectedBare(lab.line("taken"));
+
+        assertThat(lab.lease(holder.address()).getSubscriberId()).isEqualTo("dynamic");
+    }
+
+    @Test
+    void staticAddressInAPool_isRegisteredAtTheLogin() {
+        String pool = lab.create(PoolSpec.newBuilder().setId("registered").setCidr("10.3.1.0/30"));
+        lab.awaitReplicas();
+
+        assertThat(lab.line("registered").login().address()).isEqualTo("10.3.1.2");
+
+        assertRejectedBare(lab.line("latecomer").with(POOLS, pool));
+    }
+
+    @Test
+    void staticAttribute_stays_andTheOtherIsServed() {
+        Pool pool = lab.pool();
+        String pools = pool.id() + "," + lab.prefixPool(48);
+
+        RadiusLine static4 = pool.line("static4").with(POOLS, pools).up();
+        RadiusLine static6 = pool.line("static6").with(POOLS, pools).up();
+
+        assertThat(static4.address()).isEqualTo("203.0.113.9");
+        assertThat(lab.lease(static4.get(PREFIX)).getSubscriberId()).isEqualTo("static4");
+        assertThat(static6.get(PREFIX)).isEqualTo("2001:db8:ffff:100::/56");
+        assertThat(lab.leasesOf("static6")).hasSize(1);
+        pool.assertUsedOnlyBy(static6);
+    }
+
+    /** RFC 2865, section 5.8: 255.255.255.254 asks for an address from a pool. */
+    @Test
+    void placeholderAddress_isReplaced_andAnotherClassStays() {
+        Pool pool = lab.pool();
+
+        RadiusLine line = pool.line("any").login();
+
+        assertThat(line.get(CLASS)).startsWith("0x6f776e,0x");
+        pool.assertUsedOnlyBy(line);
+    }
+
+    @Test
+    void userWithoutPoolNameOrKnownRealm_isAcceptedUntouched() {
+        assertAcceptedWith("operator", Map.of());
+        assertAcceptedWith("guest@unknown.example", Map.of());
+        assertAcceptedWith("local", Map.of("Framed-Pool", "on-the-bng"));
+        assertAcceptedWith("static4", Map.of(ADDRESS, "203.0.113.9"));
+    }
+
+    @Test
+    void poolNamedInTheReply_replacesThePoolOfTheIsp() {
+        Pool ordinary = lab.pool();
+        lab.create(PoolSpec.newBuilder().setId("suspended").setCidr("10.3.2.0/29"));
+        lab.isp("named.example", Isp.newBuilder().addPools(ordinary.id()));
+
+        assertThat(lab.line("debtor@named.example").up().address()).startsWith("10.3.2.");
+        assertThat(lab.line("cisco@named.example").up().address()).startsWith("10.3.2.");
+        assertThat(lab.line("elsewhere@named.example").login().attributes()).doesNotContainKey(ADDRESS);
+        ordinary.assertUsedOnlyBy();
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void withoutAnyNode_administratorsLogIn_andSubscribersAreRejected() {
+        cluster.nodes().forEach(NodeProcess::kill);
+
+        assertAcceptedWith("operator", Map.of());
+        assertAcceptedWith("admin@named.example", Map.of("Service-Type", "Administrative-User"));
+        assertAcceptedWith("local", Map.of("Framed-Pool", "on-the-bng"));
+        assertRejectedBare(lab.line("jane@acme.example"));
+        assertRejectedBare(lab.line("registered"));
+    }
+
+    private void assertAcceptedWith(String user, Map<String, String> attributes) {
+        assertThat(lab.line(user).request()).as(user).isEqualTo(new RadiusAnswer("Access-Accept", attributes));
+    }
+
+    private static void assertRejectedBare(RadiusLine line) {
+        assertThat(line.request()).isEqualTo(new RadiusAnswer("Access-Reject", Map.of()));
     }
 }

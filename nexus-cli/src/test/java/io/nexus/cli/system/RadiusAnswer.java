@@ -1,0 +1,37 @@
+package io.nexus.cli.system;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a RADIUS server answered.
+ *
+ * @param code such as {@code Access-Accept}
+ * @param attributes the values of a repeated attribute are joined with commas
+ */
+record RadiusAnswer(String code, Map<String, String> attributes) {
+    private static final Pattern RECEIVED = Pattern.compile("^Received (\\S+) ", Pattern.MULTILINE);
+    private static final Pattern ATTRIBUTE = Pattern.compile("^\\t(\\S+) = \"?(.*?)\"?$", Pattern.MULTILINE);
+
+    /** Reads the output of {@code radclient -x}, and fails if no answer came. */
+    static RadiusAnswer parse(String output) {
+        Matcher received = RECEIVED.matcher(output);
+        if (!received.find()) {
+            throw new AssertionError("FreeRADIUS did not answer: " + output);
+        }
+        Map<String, String> attributes = new LinkedHashMap<>();
+        Matcher attribute = ATTRIBUTE.matcher(output.substring(received.end()));
+        while (attribute.find()) {
+            attributes.merge(attribute.group(1), attribute.group(2), (first, next) -> first + "," + next);
+        }
+        // Newer servers add this to every answer.
+        attributes.remove("Message-Authenticator");
+        return new RadiusAnswer(received.group(1), attributes);
+    }
+
+    boolean isAccept() {
+        return code.equals("Access-Accept");
+    }
+}

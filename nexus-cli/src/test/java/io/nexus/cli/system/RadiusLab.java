@@ -1,0 +1,200 @@
+package io.nexus.cli.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.ReadAt;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.Isp;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.PutIspRequest;
+import io.nexus.cli.demo.DemoCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+
+/** A running cluster behind FreeRADIUS. Cases share it, so each gets its own pools, BNGs and lines. One thread. */
+final class RadiusLab implements AutoCloseable {
+    private static final int LEASE_SECONDS = 3600;
+
+    private final DemoCluster cluster;
+    private final NexusClient nexus;
+    private final RadiusServer server;
+    private int pools;
+    private int lines;
+
+    /** See {@link RadiusServer} for the parameters. A single node takes the place of all three. */
+    RadiusLab(DemoCluster cluster, Path dir, Path configuration, String users) throws IOException {
+        this.cluster = cluster;
+        List<String> nodes = IntStream.range(0, 3)
+                .mapToObj(i -> cluster.nodes().get(i % cluster.nodes().size()).httpAddress())
+                .toList();
+        this.server = new RadiusServer(dir, configuration, nodes, users);
+        this.nexus = new NexusClient(cluster.servers(), Duration.ofSeconds(30));
+    }
+
+    NexusClient nexus() {
+        return nexus;
+    }
+
+    RadiusServer server() {
+        return server;
+    }
+
+    /** Creates a /29, which has five addresses. */
+    Pool pool() {
+        return pool(PoolSpec.newBuilder());
+    }
+
+    Pool pool(PoolSpec.Builder spec) {
+        int number = ++pools;
+        String id = create(spec.setId("v4-" + number).setCidr("10.1." + number + ".0/29"));
+        return new Pool(id, number);
+    }
+
+    /** Creates a pool of /56 prefixes inside a prefix of the given length, and returns its id. */
+    String prefixPool(int length) {
+        int number = ++pools;
+        return create(PoolSpec.newBuilder()
+                .setId("v6-" + number)
+                .setCidr("2001:db8:" + number + "::/" + length)
+                .setPrefixLength(56));
+    }
+
+    String create(PoolSpec.Builder spec) {
+        if (spec.getDefaultTtlSeconds() == 0) {
+            spec.setDefaultTtlSeconds(LEASE_SECONDS);
+        }
+        nexus.createPool(CreatePoolRequest.newBuilder().setSpec(spec).build()).join();
+        return spec.getId();
+    }
+
+    /** Creates an ISP whose id is its realm, and waits until every running node knows it. */
+    void isp(String realm, Isp.Builder isp) {
+        nexus.catalogue()
+                .putIsp(PutIspRequest.newBuilder()
+                        .setIsp(isp.setId(realm).setRealm(realm))
+                        .build())
+                .join();
+        awaitReplicas();
+    }
+
+    void awaitReplicas() {
+        assertThat(cluster.awaitLevel(Duration.ofMinutes(1)))
+                .as("equal digests")
+                .isTrue();
+    }
+
+    /** Waits until every segment has a leader that answers. */
+    void awaitLeaders() {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> leasesOf("nobody").isEmpty());
+    }
+
+    /** A new device on a new line, without a Pool-Name. */
+    RadiusLine line(String user) {
+        int number = ++lines;
+        return new RadiusLine(
+                server,
+                Map.of(
+                        RadiusLine.USER,
+                        user,
+                        RadiusLine.NAS_NAME,
+                        "bng-1",
+                        RadiusLine.NAS_ADDRESS,
+                        "192.0.2.1",
+                        RadiusLine.CALLER,
+                        String.format(Locale.ROOT, "02:aa:00:00:%02x:%02x", number / 256, number % 256),
+                        "NAS-Port",
+                        Integer.toString(number),
+                        RadiusLine.PORT_ID,
+                        "1/1/1:" + number,
+                        RadiusLine.SESSION,
+                        "S" + number));
+    }
+
+    /** The lease of an address or prefix, read from the leader. */
+    Allocation lease(String address) {
+        List<Allocation> found = nexus.lookupByIp(address, ReadAt.OWNER).join().getAllocationsList();
+        assertThat(found).as("leases of %s", address).hasSize(1);
+        return found.get(0);
+    }
+
+    List<Allocation> leasesOf(String subscriber) {
+        return nexus.lookupBySubscriber(subscriber, ReadAt.OWNER).join().getAllocationsList();
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        nexus.close();
+    }
+
+    /** An IPv4 pool with two BNGs of its own. */
+    final class Pool {
+        private final String id;
+        private final int number;
+        private final List<String> fillers = new ArrayList<>();
+
+        private Pool(String id, int number) {
+            this.id = id;
+            this.number = number;
+        }
+
+        String id() {
+            return id;
+        }
+
+        /** A user name that no other pool's case has. */
+        String user(String name) {
+            return name + "-" + number;
+        }
+
+        RadiusLine line(String user) {
+            return line(user, 1);
+        }
+
+        /** A new device on a new line of the first or second BNG, with this pool as its Pool-Name. */
+        RadiusLine line(String user, int bng) {
+            return RadiusLab.this
+                    .line(user)
+                    .with(RadiusLine.POOLS, id)
+                    .with(RadiusLine.NAS_NAME, "bng-" + number + "-" + bng)
+                    .with(RadiusLine.NAS_ADDRESS, "198.18." + number + "." + bng);
+        }
+
+        /**
+         * Logs other users in until the pool is full. They must get exactly the addresses that the given lines do not use,
+         * so both an address given twice and a leaked one fail. The other users stay online for later calls.
+         */
+        void assertUsedOnlyBy(RadiusLine... online) {
+            List<String> all = IntStream.rangeClosed(2, 6)
+                    .mapToObj(host -> "10.1." + number + "." + host)
+                    .toList();
+            while (fillers.size() <= all.size()) {
+                RadiusAnswer answer = RadiusLab.this
+                        .line(user("other" + fillers.size()))
+                        .with(RadiusLine.POOLS, id)
+                        .request();
+                if (!answer.isAccept()) {
+                    break;
+                }
+                fillers.add(answer.attributes().get(RadiusLine.ADDRESS));
+            }
+            List<String> used = Stream.of(online).map(RadiusLine::address).toList();
+            assertThat(Stream.concat(used.stream(), fillers.stream()))
+                    .as("in use: %s; given to others: %s", used, fillers)
+                    .containsExactlyInAnyOrderElementsOf(all);
+        }
+    }
+}
