@@ -13,6 +13,10 @@ import java.util.regex.Pattern;
 /** Reads what an Accounting-Request is about and when it happened, in the forms of docs/reference/radius-attributes.md. */
 final class AccountingAttributes {
     private static final String JUNIPER_SERVICE = "ERX-Service-Session";
+    /** FreeRADIUS' dictionaries lack Nokia's attribute, so it arrives under its number unless the operator defines it. */
+    private static final List<String> SERVICE_NAMES =
+            List.of(JUNIPER_SERVICE, "Alc-Sub-Serv-Activate", "Attr-26.6527.151");
+
     private static final Set<String> DEFAULT_INSTANCES = Set.of("", "default", "default:default");
     /** Attributes that limit an Accounting-On or Accounting-Off to a VRF or a domain. */
     private static final List<String> SCOPES = List.of("Huawei-VPN-Instance", "Huawei-Domain-Name");
@@ -43,7 +47,7 @@ final class AccountingAttributes {
     static boolean isServiceSession(RadiusPacket packet) {
         boolean hasParent = !parentSessionId(packet).isEmpty();
         // Huawei can add the service name to the reports of the subscriber session too.
-        return !packet.text(JUNIPER_SERVICE).isEmpty()
+        return SERVICE_NAMES.stream().anyMatch(name -> !packet.text(name).isEmpty())
                 || packet.values("Cisco-Service-Info").stream().anyMatch(info -> info.startsWith("N"))
                 || (hasParent && !ciscoParent(packet).isEmpty())
                 || (hasParent && !packet.text("Huawei-Service-Info").isEmpty());

@@ -180,6 +180,8 @@ class RadiusPacketTest {
         "F1, Cisco-AVPair, parent-session-id=S1, S1, true",
         "S1, Cisco-AVPair, parent-session-id=S1, '', false",
         "F1, Cisco-Parent-Session-Id, S1, S1, true",
+        "F1, Alc-Sub-Serv-Activate, video, '', true",
+        "F1, Attr-26.6527.151, 0x766964656f, '', true",
         "F1, Cisco-Service-Info, Nvideo, '', true",
         "41:42-1790000000, ERX-Service-Session, video, 41, true",
         "jnpr ge-1/0/0.5:5:41:42, ERX-Service-Session, video, jnpr ge-1/0/0.5:5:41, true",

@@ -107,6 +107,20 @@ abstract class RadiusSessionCases {
         pool.assertUsedOnlyBy();
     }
 
+    /** The Start of the parent was lost, so only the vendor's attribute shows that the session is not the login's own. */
+    @Test
+    void stopOfANokiaService_keepsTheAddress_ofAParentThatHasNotReported() {
+        Pool pool = lab().pool();
+        RadiusLine parent = pool.line(pool.user("cpe")).without(SESSION).login();
+
+        parent.with(SESSION, "F1")
+                .with("Attr-26.6527.151", "0x766964656f")
+                .start()
+                .stop();
+
+        pool.assertUsedOnlyBy(parent);
+    }
+
     @WithAndWithoutClass
     void linksOfABundle_keepTheAddress_untilTheLastStops(boolean echoesClass) {
         Pool pool = lab().pool();
