@@ -5,9 +5,11 @@ import io.nexus.api.v1.AsOf;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.cli.output.Table;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Values as people read them. */
 final class Texts {
@@ -31,15 +33,27 @@ final class Texts {
     }
 
     static Table allocations(List<Allocation> allocations) {
-        Table table = new Table("ADDRESS", "SUBSCRIBER", "POOL", "TYPE", "ALLOCATED", "EXPIRES");
+        // The further lines of a user name have an IAID and no DUID.
+        boolean hasLines = allocations.stream()
+                .anyMatch(a -> a.getIaid() != 0 && a.getDuid().isEmpty());
+        List<String> header = new ArrayList<>(List.of("ADDRESS", "SUBSCRIBER", "POOL", "TYPE", "ALLOCATED", "EXPIRES"));
+        if (hasLines) {
+            header.addAll(List.of("GATEWAY", "CIRCUIT", "MAC", "IAID"));
+        }
+        Table table = new Table(header.toArray(String[]::new));
         for (Allocation a : allocations) {
-            table.row(
+            List<String> row = new ArrayList<>(List.of(
                     prefix(a),
                     a.getSubscriberId(),
                     a.getPoolId(),
                     type(a),
                     time(a.getAllocatedAt()),
-                    a.getExpiresAt() == 0 ? "never" : time(a.getExpiresAt()));
+                    a.getExpiresAt() == 0 ? "never" : time(a.getExpiresAt())));
+            if (hasLines) {
+                Stream.of(a.getGatewayId(), a.getCircuitId(), a.getMac(), Integer.toUnsignedString(a.getIaid()))
+                        .forEach(cell -> row.add(cell.isEmpty() ? "-" : cell));
+            }
+            table.row(row.toArray());
         }
         return table;
     }
