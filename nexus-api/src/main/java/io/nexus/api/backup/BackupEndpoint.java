@@ -80,6 +80,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                 .setClusterId(cluster.plan().clusterId())
                 .setNodeId(cluster.selfId())
                 .setSegments(segments())
+                .setFeatureLevel(cluster.plan().featureLevel())
                 .setPools(pools[0]);
         for (int segment = 0; segment <= segments(); segment++) {
             long age = cluster.stalenessMillis(segment); // before the position: what is read is at least of then

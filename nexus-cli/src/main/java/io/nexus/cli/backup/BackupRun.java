@@ -14,6 +14,7 @@ import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.RowCodec;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -98,6 +99,9 @@ public final class BackupRun {
         for (int segment = 0; segment <= cluster.getSegments(); segment++) {
             parts.add(part(segment, cluster, ages, draft, counter));
         }
+        // The level is read after the rows, because an upgrade may have been finalized meanwhile.
+        int level =
+                node.describeBackup(DescribeBackupRequest.getDefaultInstance()).getFeatureLevel();
         Manifest manifest = new Manifest(
                 Manifest.FORMAT,
                 cluster.getClusterId(),
@@ -106,7 +110,8 @@ public final class BackupRun {
                 base == null ? null : String.valueOf(base.directory().getFileName()),
                 base == null ? null : RowFile.sha256(base.directory().resolve(Manifest.NAME)),
                 parts,
-                records(cluster, draft, counter));
+                records(cluster, draft, counter),
+                level == FeatureLevel.BASE ? null : level);
         Files.write(draft.resolve(Manifest.NAME), manifest.encode());
         publish(draft);
         progress.at(counter.expected, counter.expected, counter.rows + " rows");

@@ -1,5 +1,6 @@
 package io.nexus.cli.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -7,6 +8,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param base name of the directory beside this one that it builds on; null: it is whole
  * @param baseSha256 of the base's manifest
  * @param records null: a backup of format 1, which has none
+ * @param featureLevel of the cluster; null at level 0. The first release refuses a manifest with this field, and so never
+ *     meets rows that it cannot decode.
  */
 public record Manifest(
         int format,
@@ -35,7 +39,8 @@ public record Manifest(
         @Nullable String base,
         @Nullable String baseSha256,
         List<SegmentPart> segments,
-        @Nullable RecordsPart records) {
+        @Nullable RecordsPart records,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer featureLevel) {
     public static final String NAME = "manifest.json";
     public static final int FORMAT = 2;
     private static final int FORMAT_WITHOUT_RECORDS = 1;
@@ -111,6 +116,19 @@ public record Manifest(
         }
     }
 
+    /** The manifest of a backup at feature level 0. */
+    public Manifest(
+            int format,
+            String cluster,
+            String node,
+            String madeAt,
+            @Nullable String base,
+            @Nullable String baseSha256,
+            List<SegmentPart> segments,
+            @Nullable RecordsPart records) {
+        this(format, cluster, node, madeAt, base, baseSha256, segments, records, null);
+    }
+
     public Manifest {
         segments = List.copyOf(segments);
     }
@@ -121,6 +139,11 @@ public record Manifest(
             Manifest manifest = JSON.readValue(Files.readAllBytes(file), Manifest.class);
             if (manifest.format != FORMAT && manifest.format != FORMAT_WITHOUT_RECORDS) {
                 throw new BackupFailure(file + " is of format " + manifest.format + ", known is " + FORMAT);
+            }
+            Integer level = manifest.featureLevel;
+            if (level != null && level > FeatureLevel.HIGHEST) {
+                throw new BackupFailure(file + " is of feature level " + level
+                        + ", but this version supports only level " + FeatureLevel.HIGHEST + ". Use a newer version.");
             }
             return manifest;
         } catch (JacksonException e) {

@@ -57,4 +57,19 @@ class ManifestTest {
         Files.writeString(dir.resolve(Manifest.NAME), FORMAT_1.replace("\"format\" : 1", "\"format\" : 3"));
         assertThatThrownBy(() -> Manifest.read(dir)).hasMessageContaining("format 3");
     }
+
+    @Test
+    void featureLevel_isNamedAboveZero_andAnUnsupportedOneIsRefused() throws IOException {
+        Manifest base = new Manifest(Manifest.FORMAT, "c", "n", "now", null, null, List.of(), null);
+        Files.write(dir.resolve(Manifest.NAME), base.encode());
+        assertThat(dir.resolve(Manifest.NAME)).content().doesNotContain("featureLevel");
+
+        Manifest current = new Manifest(Manifest.FORMAT, "c", "n", "now", null, null, List.of(), null, 1);
+        Files.write(dir.resolve(Manifest.NAME), current.encode());
+        assertThat(Manifest.read(dir)).isEqualTo(current);
+
+        Manifest future = new Manifest(Manifest.FORMAT, "c", "n", "now", null, null, List.of(), null, 99);
+        Files.write(dir.resolve(Manifest.NAME), future.encode());
+        assertThatThrownBy(() -> Manifest.read(dir)).hasMessageContaining("feature level 99");
+    }
 }
