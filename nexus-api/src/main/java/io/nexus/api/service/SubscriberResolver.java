@@ -61,8 +61,9 @@ final class SubscriberResolver {
             return CompletableFuture.completedFuture(given);
         }
         List<String> poolIds = poolIds(poolId);
-        if (ip.isEmpty() && lookups.leads(poolIds)) {
-            // A leader has applied every acknowledged write, so it needs no read barrier.
+        if (ip.isEmpty() && (isColonForm(id) || lookups.leads(poolIds))) {
+            // A leader has applied every acknowledged write, so it needs no read barrier. BNGs send the colon form, and
+            // a barrier would halve their rate; a lagging replica can only cost them a second address.
             return lookups.spellingInUse(id, poolIds).thenApply(stored -> renamed(given, stored));
         }
         return held(id, poolId, deadlineNanos)
@@ -118,6 +119,10 @@ final class SubscriberResolver {
             String id, String poolId, Demand demand, List<Allocation> fallback, long deadlineNanos) {
         return AllocationService.guarded(() -> grouped.bySubscriber(id, poolId, demand, deadlineNanos))
                 .handle((answer, thrown) -> answer == null ? fallback : answer.allocations());
+    }
+
+    private static boolean isColonForm(String mac) {
+        return mac.indexOf(':') >= 0;
     }
 
     private List<String> poolIds(String poolOrGroupId) {

@@ -77,7 +77,16 @@ final class SpellingLookupsTest extends LookupFixture {
                 .isEqualTo(Identity.of(DASHES));
 
         lab.cannotProve.clear();
-        assertThat(join(new SubscriberResolver(c.lookups, groups).forAllocation(given, "v4", "", soon())))
+        SubscriberResolver follower = new SubscriberResolver(c.lookups, groups);
+        assertThat(join(follower.forAllocation(Identity.of("02aa.0000.0001"), "v4", "", soon())))
+                .isEqualTo(Identity.of(DASHES));
+    }
+
+    @Test
+    void theColonFormIsResolvedFromTheLocalReplica() {
+        c.copy(one.allocate(V4, DASHES));
+        a.kill();
+        assertThat(join(new SubscriberResolver(c.lookups, groups).forAllocation(Identity.of(COLONS), "v4", "", soon())))
                 .isEqualTo(Identity.of(DASHES));
     }
 
