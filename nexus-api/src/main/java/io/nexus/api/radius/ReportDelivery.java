@@ -37,6 +37,9 @@ final class ReportDelivery {
     private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);
     private static final Reported NOTHING = new Reported(List.of(), List.of(), false, null);
 
+    /** A session this new may have leases that the replica lacks, even if it names only a static address outside all pools. */
+    private static final long NEW_SESSION_SECONDS = 60;
+
     private final LineLeaseService leases;
     private final LookupService lookups;
     private final PoolService pools;
@@ -46,7 +49,12 @@ final class ReportDelivery {
     private final Map<Integer, Long> taggedByInstance = new HashMap<>();
     private final Map<String, CompletableFuture<Reported>> sent = new LinkedHashMap<>();
 
-    record Packet(SessionReport report, ReportedAddresses addresses, ClassAttribute tag, long delaySeconds) {}
+    record Packet(
+            SessionReport report,
+            ReportedAddresses addresses,
+            ClassAttribute tag,
+            long delaySeconds,
+            long sessionSeconds) {}
 
     ReportDelivery(
             LineLeaseService leases, LookupService lookups, PoolService pools, Packet packet, long deadlineNanos) {
@@ -140,7 +148,7 @@ final class ReportDelivery {
         }
         LeaseMatch first = anchors.get(0);
         if (line.isConfirmedBy(packet.report.line())) {
-            return packet.report.resolved(first.subscriber(), packet.report.line(), 0);
+            return packet.report.resolved(first.subscriber(), packet.report.line(), 0, first.isFirstReport());
         }
         return line.isContradictedBy(first.binding().line()) ? null : resolved(first);
     }
@@ -150,9 +158,9 @@ final class ReportDelivery {
         LeaseMatch anchor = found.isEmpty() ? null : found.get(0);
         boolean mayLag = anchor == null
                 ? sent.isEmpty()
-                        && packet.addresses.entries().isEmpty()
+                        && (packet.addresses.entries().isEmpty() || packet.sessionSeconds < NEW_SESSION_SECONDS)
                         && !subscriber.id().isEmpty()
-                : sent.size() < anchor.binding().leases() && (anchor.isFirstReport() || packet.report.is(Flag.STOP));
+                : found.size() < anchor.binding().leases() && (anchor.isFirstReport() || packet.report.is(Flag.STOP));
         if (!mayLag) {
             return CompletableFuture.completedFuture(null);
         }
@@ -164,7 +172,8 @@ final class ReportDelivery {
     }
 
     private SessionReport resolved(LeaseMatch anchor) {
-        return packet.report.resolved(anchor.subscriber(), anchor.binding().line(), anchor.login());
+        return packet.report.resolved(
+                anchor.subscriber(), anchor.binding().line(), anchor.login(), anchor.isFirstReport());
     }
 
     private void send(String poolId, SessionReport report) {

@@ -55,8 +55,8 @@ final class SessionAccounting {
         return found.thenCompose(subscriber -> recorded.thenCompose(showsAnother -> {
             Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsAnother);
             SessionReport report = report(packet, identity, flags, subscriber, tag);
-            ReportDelivery.Packet delivered =
-                    new ReportDelivery.Packet(report, addresses, tag, seconds(packet, "Acct-Delay-Time"));
+            ReportDelivery.Packet delivered = new ReportDelivery.Packet(
+                    report, addresses, tag, seconds(packet, "Acct-Delay-Time"), seconds(packet, "Acct-Session-Time"));
             return new ReportDelivery(leases, lookups, pools, delivered, deadlineNanos)
                     .deliver(subscriber, space)
                     .thenCompose(outcomes -> finish(packet, report, outcomes, showsAnother, deadlineNanos));

@@ -89,6 +89,38 @@ final class RadiusSessionHttpTest {
     }
 
     @Test
+    void lateStop_leavesALeaseThatOnlyTheNextLoginHas() {
+        RadiusLine line = line("jane", 1).login(ID, "").report("Start");
+
+        line.query("pool_id=v4,pd").login(ID, "").report("Stop", "Delegated-IPv6-Prefix", "");
+
+        assertThat(line.leased()).containsExactly(true, true);
+    }
+
+    @Test
+    void sessionIdThatARebootedBngReuses_keepsTheLease() {
+        RadiusLine line = line("jane", 1).up().report("Stop");
+        http.cluster.passSeconds(60);
+
+        line.login(ID, "").report("Start", ID, "S0").report("Start").report("Stop", ID, "S0");
+
+        assertThat(line.leased()).containsExactly(true);
+        assertThat(line.report("Stop").leased()).containsExactly(false);
+    }
+
+    @Test
+    void consecutiveServices_areNoBundle_whenTheirParentsStartIsLost() {
+        RadiusLine line = line("jane", 1).login(ID, "");
+
+        for (String id : List.of("F1", "F2")) {
+            String[] service = {ID, id, "Acct-Multi-Session-Id", "S1"};
+            line.report("Start", service).report("Stop", service);
+        }
+
+        assertThat(line.leased()).containsExactly(true);
+    }
+
+    @Test
     void reportAfterItsStop_takesNothing() {
         RadiusLine line = line("jane", 1).up().report("Stop").report("Interim-Update");
 

@@ -41,6 +41,8 @@ final class ReportHandler {
     private final PoolState pool;
     private final long stopKey;
     private final boolean hasStopped;
+    /** The session began after the remembered Stop of its id, as far as its packet shows. */
+    private final boolean beganAfterStop;
 
     private final List<LeaseMatch> matches = new ArrayList<>();
     private final List<AddressConflict> conflicts = new ArrayList<>();
@@ -64,7 +66,15 @@ final class ReportHandler {
         this.matcher = new ReportMatcher(report);
         this.pool = pool;
         this.stopKey = report.sessionKey() + pool.instance() * GOLDEN_RATIO;
-        this.hasStopped = report.sessionKey() != 0 && context.replays.find(stopKey) != null;
+        RecentRow.Entry stop = report.sessionKey() == 0 ? null : context.replays.find(stopKey);
+        this.hasStopped = stop != null;
+        this.beganAfterStop = stop instanceof RecentRow.Refused remembered
+                && seconds(report.beganAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS) - remembered.body() > 0;
+    }
+
+    /** Wraps around, so only differences are meaningful. */
+    private static int seconds(long millis) {
+        return (int) (millis / MILLIS_PER_SECOND);
     }
 
     static Outcome apply(Context context, long commandId, Report command, @Nullable PoolState pool) {
@@ -84,7 +94,7 @@ final class ReportHandler {
         }
         candidates.forEach((unit, reference) -> apply(commandId, draft.at(pool, unit), reference));
         if (report.is(Flag.STOP) && report.sessionKey() != 0 && !hasStopped) {
-            context.replays.remember(new RecentRow.Refused(stopKey, 0));
+            context.replays.remember(new RecentRow.Refused(stopKey, seconds(draft.clockMillis())));
         }
         return new Outcome.Reported(matches, conflicts, hasStopped && matches.isEmpty(), refusal);
     }
@@ -154,14 +164,14 @@ final class ReportHandler {
         if (isStop && tracker.isOfEarlierLogin()) {
             return;
         }
-        if ((hasStopped && !tracker.isListed()) || tracker.isStoppedMember()) {
-            long deadline = isStop ? 0 : tracker.extendAnonymousLogins();
-            if (deadline != 0) {
-                extend(lease, sessions, binding, deadline);
-            }
+        // A report under a stopped id is late, or a restarted BNG has reused the id. If it may be a new session, it
+        // keeps
+        // the lease. It may still be late, so it claims no login.
+        boolean isStoppedId = (hasStopped && !tracker.isListed()) || tracker.isStoppedMember();
+        if (isStoppedId && (isStop || !(beganAfterStop || tracker.hasAnonymousLogin()))) {
             return;
         }
-        SessionTracker.Result result = tracker.open();
+        SessionTracker.Result result = tracker.open(!isStoppedId);
         String subscriber = row.owner().subscriber();
         if (isStop) {
             tracker.close(result.session());

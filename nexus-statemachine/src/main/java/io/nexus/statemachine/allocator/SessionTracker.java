@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionTracker {
     /** Covers whole-second session times and the clock difference between the RADIUS server and the Raft leader. */
-    private static final long CLOCK_SLACK_MILLIS = 5_000;
+    static final long CLOCK_SLACK_MILLIS = 5_000;
 
     private static final long MILLIS_PER_SECOND = 1_000;
     private static final int REPORTS_PER_LEASE = 3;
@@ -63,27 +63,20 @@ final class SessionTracker {
                 && sessions.has(session -> matcher.isSameSession(session) && session.login() != 0);
     }
 
-    /**
-     * Handles a report whose id has stopped recently. It is late, or a restarted BNG has reused the id for a login without
-     * one. Returns the new deadline of such logins, or 0 if there is none.
-     */
-    long extendAnonymousLogins() {
-        if (!sessions.has(this::isAnonymousLogin)) {
-            return 0;
-        }
-        sessions.extend(this::isAnonymousLogin, nowMillis + leaseMillis);
-        return nowMillis + leaseMillis;
+    /** True if a login without a session id waits for its first report. */
+    boolean hasAnonymousLogin() {
+        return sessions.has(this::isAnonymousLogin);
     }
 
     /** Lists the session as open, and extends it. */
-    Result open() {
+    Result open(boolean mayClaim) {
         List<AccountingSession> replaced = new ArrayList<>(sessions.take(matcher::isSameSession));
         if (replaced.isEmpty() && report.sessionId().isEmpty()) {
             takeOnlySession(replaced);
         }
-        if (replaced.isEmpty()) {
+        if (mayClaim && replaced.isEmpty()) {
             claim(replaced);
-        } else if (isEntitled()) {
+        } else if (mayClaim && isEntitled()) {
             replaced.addAll(sessions.take(this::isOwnLogin)); // retransmissions that came after the first report
         }
         AccountingSession session = merge(replaced);
@@ -156,9 +149,13 @@ final class SessionTracker {
                 || isSecondOfBundle();
     }
 
-    /** RFC 2866, section 5.11: sessions that share an id which is no session's are the links of a bundle. */
+    /**
+     * RFC 2866, section 5.11: sessions that share an id which is no session's are the links of a bundle. A bundle ends with
+     * its last link, so sessions that follow each other are services of a parent that has not reported.
+     */
     private boolean isSecondOfBundle() {
-        return sessions.matching(matcher::isSibling).size() == 1 && !sessions.has(matcher::isParent);
+        List<AccountingSession> siblings = sessions.matching(matcher::isSibling);
+        return siblings.size() == 1 && siblings.get(0).isUser() && !sessions.has(matcher::isParent);
     }
 
     private boolean isOwnLogin(AccountingSession session) {
@@ -175,6 +172,7 @@ final class SessionTracker {
             return !report.is(Flag.HAS_SIBLINGS) && session.isAt(report.bng());
         }
         return isAnonymousLogin(session)
+                && !report.is(Flag.CONTINUED)
                 && (report.login() == 0 || session.login() == 0)
                 && report.beganAtMillis() + CLOCK_SLACK_MILLIS >= session.seenAtMillis();
     }

@@ -35,7 +35,9 @@ public record SessionReport(
         /** Subscriber, line and login were copied from a lease that the packet names in another pool. */
         RESOLVED,
         /** The node knows of other sessions, so this one must not stand for a login that was not recorded. */
-        HAS_SIBLINGS
+        HAS_SIBLINGS,
+        /** Another lease of the line lists the session already, so a login that still waits may be a later one. */
+        CONTINUED
     }
 
     public SessionReport {
@@ -53,8 +55,8 @@ public record SessionReport(
     }
 
     /** The same report for the other leases of the line that it matched. */
-    public SessionReport resolved(String holder, AccessLine holderLine, long holderLogin) {
-        Set<Flag> more = EnumSet.of(Flag.RESOLVED);
+    public SessionReport resolved(String holder, AccessLine holderLine, long holderLogin, boolean isFirstReport) {
+        Set<Flag> more = isFirstReport ? EnumSet.of(Flag.RESOLVED) : EnumSet.of(Flag.RESOLVED, Flag.CONTINUED);
         more.addAll(flags);
         return new SessionReport(
                 more,
