@@ -24,7 +24,7 @@ public final class LocalDirectory implements PoolDirectory {
     private final PoolPace pace = new PoolPace(System::nanoTime);
     private volatile boolean lagging;
 
-    LocalDirectory(NodeStore store, int segments) {
+    public LocalDirectory(NodeStore store, int segments) {
         this.store = store;
         this.segments = segments;
     }
@@ -34,7 +34,7 @@ public final class LocalDirectory implements PoolDirectory {
         lagging = lags;
     }
 
-    synchronized void learn(Command command, Outcome outcome) {
+    public synchronized void learn(Command command, Outcome outcome) {
         if (lagging || !(outcome instanceof Outcome.Accepted accepted)) {
             return;
         }

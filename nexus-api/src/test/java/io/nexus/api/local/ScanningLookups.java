@@ -42,7 +42,7 @@ public final class ScanningLookups implements Lookups {
     private volatile Demand lastDemand = Demand.LOCAL;
     private volatile boolean behind;
 
-    ScanningLookups(NodeStore store, LocalDirectory directory, LocalRouter router, int segments) {
+    public ScanningLookups(NodeStore store, LocalDirectory directory, LocalRouter router, int segments) {
         this.store = store;
         this.directory = directory;
         this.router = router;
