@@ -164,9 +164,8 @@ final class ReportHandler {
         if (isStop && tracker.isOfEarlierLogin()) {
             return;
         }
-        // A report under a stopped id is late, or a restarted BNG has reused the id. If it may be a new session, it
-        // keeps
-        // the lease. It may still be late, so it claims no login.
+        // A report under a stopped id is late, or a restarted BNG has reused the id. If it may be a new
+        // session, it keeps the lease. It may still be late, so it claims no login.
         boolean isStoppedId = (hasStopped && !tracker.isListed()) || tracker.isStoppedMember();
         if (isStoppedId && (isStop || !(beganAfterStop || tracker.hasAnonymousLogin()))) {
             return;
