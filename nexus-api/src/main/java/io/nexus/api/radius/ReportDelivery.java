@@ -49,6 +49,9 @@ final class ReportDelivery {
     private final Map<Integer, Long> taggedByInstance = new HashMap<>();
     private final Map<String, CompletableFuture<Reported>> sent = new LinkedHashMap<>();
 
+    /** A pool that the packet names remembers the Stop of its session, or failed to say. */
+    private boolean mayBeLate;
+
     record Packet(
             SessionReport report,
             ReportedAddresses addresses,
@@ -72,6 +75,9 @@ final class ReportDelivery {
         tagged.forEach(poolId -> send(poolId, packet.report));
         return matches()
                 .thenCompose(anchors -> holder(subscriber, anchors).thenCompose(holder -> {
+                    mayBeLate = sent.values().stream()
+                            .anyMatch(answer -> answer.isCompletedExceptionally()
+                                    || answer.join().isLate());
                     holder.leases().forEach(unit -> sendToOtherLease(unit, anchors));
                     return matches();
                 }))
@@ -176,10 +182,11 @@ final class ReportDelivery {
                 anchor.subscriber(), anchor.binding().line(), anchor.login(), anchor.isFirstReport());
     }
 
-    private void send(String poolId, SessionReport report) {
+    private void send(String poolId, SessionReport given) {
         if (sent.containsKey(poolId)) {
             return;
         }
+        SessionReport report = mayBeLate ? given.continued() : given;
         List<Prefix> named = namedByPool.getOrDefault(poolId, List.of());
         sent.put(
                 poolId,

@@ -98,6 +98,15 @@ final class RadiusSessionHttpTest {
     }
 
     @Test
+    void repeatedStop_leavesALeaseThatOnlyTheNextLoginHas() {
+        RadiusLine line = line("jane", 1).login(ID, "").report("Start").report("Stop");
+
+        line.query("pool_id=v4,pd").login(ID, "").report("Stop", "Delegated-IPv6-Prefix", "");
+
+        assertThat(line.leased()).containsExactly(true, true);
+    }
+
+    @Test
     void sessionIdThatARebootedBngReuses_keepsTheLease() {
         RadiusLine line = line("jane", 1).up().report("Stop");
         http.cluster.passSeconds(60);
@@ -205,6 +214,18 @@ final class RadiusSessionHttpTest {
         assertThat(given).hasSize(4).doesNotContain(holder.ip());
         other.report("Interim-Update");
         assertThat(RadiusLine.holder(http, holder.ip())).isEqualTo("joe");
+    }
+
+    @Test
+    void conflict_movesTheHolderToAnotherAddress_whenItRedials() {
+        RadiusLine holder = line("jane", 1).up();
+        String disputed = holder.ip();
+        line("joe", 2).with("Framed-IP-Address", disputed).accounting("Start");
+
+        String other = holder.with(ID, "R1").up().ip();
+
+        assertThat(other).isNotEqualTo(disputed);
+        assertThat(holder.with(ID, "R2").up().ip()).isEqualTo(other);
     }
 
     @Test

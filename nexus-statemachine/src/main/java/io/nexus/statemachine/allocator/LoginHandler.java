@@ -9,6 +9,7 @@ import io.nexus.statemachine.command.SessionCommand.Login;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.EndReason;
@@ -109,8 +110,9 @@ final class LoginHandler {
         for (Held held : leases) {
             LineOccupancy occupancy =
                     LineOccupancy.of(held.row(), command.attempt(), attachment, leases.size() > 1, draft.clockMillis());
-            boolean isWanted =
-                    requested == null || requested.equals(held.pool().plan().prefix(held.unit()));
+            boolean isWanted = requested == null
+                    ? !isDisputed(held.row())
+                    : requested.equals(held.pool().plan().prefix(held.unit()));
             otherLines += occupancy == LineOccupancy.OTHER_LINE ? 1 : 0;
             if (held.row().owner().equals(owner)) {
                 holdsLease = true;
@@ -141,6 +143,11 @@ final class LoginHandler {
                                 + " with ?subscriber_id=",
                         owner.subscriber(),
                         otherLines);
+    }
+
+    /** Another line reports the address, so a login that can take any address must not take this one. */
+    private boolean isDisputed(AllocationRow lease) {
+        return lease.type() != AllocType.PERMANENT && lease.usage().foreignUseUntilMillis() > draft.clockMillis();
     }
 
     private static Attachment attachmentOf(Command step) {

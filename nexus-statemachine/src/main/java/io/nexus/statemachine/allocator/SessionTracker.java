@@ -203,7 +203,9 @@ final class SessionTracker {
         if (entry.hasLapsed(nowMillis) || entry.expiresAtMillis() - entry.seenAtMillis() <= leaseMillis) {
             return entry.expiresAtMillis();
         }
-        long sinceReport = nowMillis - entry.seenAtMillis();
+        // Services may have extended a login for a long time, which says nothing about the report interval.
+        long since = entry.isPending() ? Math.max(entry.seenAtMillis(), report.beganAtMillis()) : entry.seenAtMillis();
+        long sinceReport = nowMillis - since;
         return Math.max(entry.expiresAtMillis(), nowMillis + 2 * sinceReport + leaseMillis / REPORTS_PER_LEASE);
     }
 

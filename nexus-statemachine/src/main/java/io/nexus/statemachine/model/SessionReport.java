@@ -36,7 +36,7 @@ public record SessionReport(
         RESOLVED,
         /** The node knows of other sessions, so this one must not stand for a login that was not recorded. */
         HAS_SIBLINGS,
-        /** Another lease of the line lists the session already, so a login that still waits may be a later one. */
+        /** Another pool knows the session already, so a login that still waits may be a later one. */
         CONTINUED
     }
 
@@ -52,6 +52,14 @@ public record SessionReport(
 
     public boolean is(Flag flag) {
         return flags.contains(flag);
+    }
+
+    /** The same report, of a session that another pool knows already. */
+    public SessionReport continued() {
+        Set<Flag> more = EnumSet.of(Flag.CONTINUED);
+        more.addAll(flags);
+        return new SessionReport(
+                more, subscriber, bng, line, attachment, sessionId, parentId, login, links, beganAtMillis, sessionKey);
     }
 
     /** The same report for the other leases of the line that it matched. */
