@@ -22,6 +22,7 @@ final class AccessLine {
     private boolean rejected;
     private int requestsInFlight;
     private long disturbedMillis;
+    private long changedMillis;
     private long lastRequestMillis;
     private long quietUntilMillis;
 
@@ -78,9 +79,15 @@ final class AccessLine {
         disturbedMillis = loop.now();
     }
 
-    /** Notes that the bundle now includes another physical line, which may keep the bundle's addresses. */
-    void bundled() {
+    /** Notes that the line has another device, another BNG, or a further physical line in its bundle. */
+    void change() {
+        changedMillis = loop.now();
         invariants.forgetAddresses(this);
+    }
+
+    /** True while Start and Interim-Update packets from before the latest {@link #change} may still arrive. */
+    boolean hasChangedRecently() {
+        return loop.now() - changedMillis < Bng.DRAIN_MILLIS;
     }
 
     /** The line does not log in until the packets that it has sent so far have left the network. */
@@ -133,7 +140,7 @@ final class AccessLine {
             moveTo(loop.oneOf(reachable));
         } else if (loop.chance(0.03)) {
             device += 256; // the subscriber replaces the router
-            invariants.forgetAddresses(this);
+            change();
         }
         if (!bng.admitsLogins() || loop.now() < quietUntilMillis) {
             loop.after(loop.between(1_000, 8_000), this::dial);
@@ -147,7 +154,7 @@ final class AccessLine {
         if (!other.equals(bng)) {
             run.trace().reached(Scenario.MOVE_TO_ANOTHER_BNG);
             bng = other;
-            invariants.forgetAddresses(this);
+            change();
         }
     }
 

@@ -60,6 +60,10 @@ final class Bng {
         return String.format(Locale.ROOT, "%08X", nextSessionId++);
     }
 
+    boolean hasReusedSessionIds() {
+        return boots > 0 && profile.vendor().restartsSessionIds;
+    }
+
     int openPort() {
         int unit = pppUnits.nextClearBit(0);
         pppUnits.set(unit);

@@ -150,7 +150,7 @@ final class Connection {
             line.disturb();
             if (up && answer != null && answer.refusal() == null) {
                 run.trace().reached(Scenario.LINK_WITH_OWN_LOGIN);
-                line.bundled();
+                line.change();
                 openLink(own, answer, own.sessionId());
             }
         });
@@ -236,9 +236,12 @@ final class Connection {
         return ambiguous;
     }
 
-    /** If the first session is that of IPv6, the server must assume an IPv4 session whose reports it has not seen. */
+    /**
+     * Without a session id in the login, the server cannot be sure that it has seen the login's own session if the first
+     * report names only IPv6, or has an id that stopped before a reboot.
+     */
     private void noteDoubt() {
-        if (beganWithIpv6 && !bng().profile.sessionIdInLogin()) {
+        if ((beganWithIpv6 || bng().hasReusedSessionIds()) && !bng().profile.sessionIdInLogin()) {
             line.disturb();
         }
     }

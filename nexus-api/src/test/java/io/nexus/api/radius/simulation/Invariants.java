@@ -3,6 +3,7 @@ package io.nexus.api.radius.simulation;
 import io.nexus.api.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.model.Reason;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -25,6 +26,8 @@ final class Invariants implements SimulatedCluster.LeaseListener {
 
         /** The BNG has sent the Stops of the latest connection that used the lease. */
         boolean stopped;
+        /** Another line or device has reported the address. */
+        boolean disputed;
 
         long endedMillis = Long.MAX_VALUE;
 
@@ -84,6 +87,20 @@ final class Invariants implements SimulatedCluster.LeaseListener {
         return cause == null ? "expiry" : cause.line() + " " + cause.attributes();
     }
 
+    /** A late report that names another line's or device's address looks like a conflict, which a redial may evade. */
+    void received(Packet packet) {
+        if (packet.line() == null || packet.isAccessRequest()) {
+            return;
+        }
+        for (String attribute : List.of(Answer.IPV4, Answer.PREFIX)) {
+            Lease lease = leases.get(packet.attributes().getOrDefault(attribute, ""));
+            if (lease != null
+                    && (!packet.line().equals(lease.line) || packet.line().hasChangedRecently())) {
+                lease.disputed = true;
+            }
+        }
+    }
+
     /** The line's BNG has received an Access-Accept, and the line uses the addresses from now on. */
     void accepted(AccessLine line, Login login, Map<String, String> addresses) {
         checkPolicies(line, login, addresses);
@@ -129,7 +146,10 @@ final class Invariants implements SimulatedCluster.LeaseListener {
             boolean cloned = other.mac(0).equals(line.mac(0));
             trace.reached(cloned ? Scenario.CLONED_MAC_ON_TWO_LIVE_LINES : Scenario.SHARED_NAME_ON_TWO_LIVE_LINES);
             boolean wasOnline = other.connection().sinceMillis() < login.sentMillis();
-            if (isp.rejectsSecondLine() && wasOnline && !cloned && isLeased(address)) {
+            // A partial login goes on without a pool whose leader failed to answer, and that pool may know the other
+            // line.
+            boolean unchecked = addresses.size() < isp.families() && line.disturbedMillis() >= login.sentMillis();
+            if (isp.rejectsSecondLine() && wasOnline && !unchecked && !cloned && isLeased(address)) {
                 trace.violated(
                         Kind.POLICY_IGNORED, line, address, line + " was accepted while " + other + " is online");
             }
@@ -143,6 +163,7 @@ final class Invariants implements SimulatedCluster.LeaseListener {
             if (kept) {
                 trace.reached(lease.isActive() ? Scenario.REDIAL_WITHOUT_STOP : Scenario.REDIAL_AFTER_STOP);
             } else if (!failed
+                    && !lease.disputed
                     && line.equals(lease.line)
                     && ((lease.isActive() && (!lease.stopped || line.hasOwnName())) || isHeld(lease, line, login))) {
                 String what = line + " had " + lease.address + " and got " + addresses.values();
@@ -172,7 +193,8 @@ final class Invariants implements SimulatedCluster.LeaseListener {
                         && lease.line.user().equals(line.user()));
         if (answer.refusal() == Reason.POOL_EXHAUSTED) {
             trace.reached(Scenario.POOL_EXHAUSTED);
-        } else if (answer.refusal() == Reason.ADDRESS_TAKEN && line.staticAddress() != null) {
+        } else if ((answer.refusal() == Reason.ADDRESS_TAKEN || answer.refusal() == Reason.ADDRESS_DECLINED)
+                && line.staticAddress() != null) {
             trace.reached(Scenario.STATIC_ADDRESS_REFUSED);
         } else if (isp.rejectsSecondLine()) {
             trace.reached(Scenario.SECOND_LINE_REJECTED);
@@ -180,7 +202,7 @@ final class Invariants implements SimulatedCluster.LeaseListener {
             trace.violated(Kind.UNEXPECTED_ANSWER, line, null, line + " was rejected: " + answer.refusal());
         }
         long stillLeased = previous.getOrDefault(line, Map.of()).values().stream()
-                .filter(lease -> lease.isActive() && !lease.stopped && line.equals(lease.line))
+                .filter(lease -> lease.isActive() && !lease.stopped && !lease.disputed && line.equals(lease.line))
                 .count();
         if (stillLeased == isp.families() && !(isp.rejectsSecondLine() && nameInUse)) {
             trace.violated(Kind.REDIAL_LOST_ADDRESS, line, null, line + " was rejected although it has its leases");

@@ -12,10 +12,12 @@ final class RadiusServer {
     private final Run run;
     private final EventLoop loop;
     private final SimulatedCluster cluster;
+    private final Invariants invariants;
     private final List<RadiusEndpoint> nodes;
     private int nextNode;
 
-    RadiusServer(Run run, SimulatedCluster cluster) {
+    RadiusServer(Run run, SimulatedCluster cluster, Invariants invariants) {
+        this.invariants = invariants;
         this.run = run;
         this.loop = run.loop();
         this.cluster = cluster;
@@ -47,6 +49,7 @@ final class RadiusServer {
 
     private void receive(Packet packet, Consumer<Answer> bng) {
         run.trace().log(packet.line(), () -> "-> " + packet.attributes());
+        invariants.received(packet);
         ask(packet, loop.now(), nextNode++, nodes.size(), answer -> {
             String type = packet.attributes().getOrDefault("Acct-Status-Type", "Access-Request");
             if (answer.refusal() != null) {

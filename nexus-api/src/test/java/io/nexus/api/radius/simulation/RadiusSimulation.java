@@ -44,14 +44,17 @@ import java.util.stream.Stream;
  *   <li>Two lines have the same static address outside all pools.
  * </ul>
  *
- * <p>The two invariants that cost no customer a connection have exceptions:
+ * <p>The invariants that do not concern duplicate addresses have exceptions:
  *
  * <ul>
- *   <li>A redial may get another address if nothing in its Access-Request identifies the line. After a Stop, it may also
+ *   <li>A redial may get another address if nothing in its Access-Request identifies the line, or if a late report
+ *       of another line has named its address. After a Stop, it may also
  *       get another one if its user name is shared, a fault hit the line, or the release has not reached every replica.
  *   <li>A line's leases may outlast its last Stop for two lease times after a doubt: a fault hit the line, a Stop was
- *       missing or overtook a report, a further link logged in, or the first session named only IPv6. They may outlast
+ *       missing or overtook a report, a further link logged in, or the first session named only IPv6 or may
+ *       have reused an id. They may outlast
  *       an Accounting-On that is identical to an earlier one.
+ *   <li>A partial login may pass the second-line policy if a fault kept it from a pool.
  * </ul>
  */
 final class RadiusSimulation {
@@ -89,7 +92,7 @@ final class RadiusSimulation {
     private Result drive(SimulatedCluster cluster) {
         isp.provision(run, cluster);
         cluster.listen(invariants);
-        addBngs(new RadiusServer(run, cluster));
+        addBngs(new RadiusServer(run, cluster, invariants));
         addLines();
         lines.forEach(AccessLine::dialLater);
         for (int reboots = loop.between(0, 3); reboots > 0; reboots--) {
