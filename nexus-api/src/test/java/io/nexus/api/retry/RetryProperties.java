@@ -82,6 +82,12 @@ final class RetryProperties {
             "ShrinkPool",
             // Ends one generation of an offer after two concurrent allocates: GroupWalkProperties.
             "LeaveSeat",
+            // RADIUS packets have no request id. RadiusSimulationProperties repeats packets and applies commands twice.
+            "Login",
+            "RollBackLogin",
+            "Report",
+            "FindBngs",
+            "EndBngSessions",
             // Of the RPCs without a request id.
             "RestoreRows",
             "NoteRecords",
