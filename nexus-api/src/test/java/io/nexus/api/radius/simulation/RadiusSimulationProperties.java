@@ -23,8 +23,8 @@ class RadiusSimulationProperties {
         for (long seed = first; seed < first + runs; seed++) {
             RadiusSimulation.Result result = RadiusSimulation.run(seed, FeatureLevel.LEVEL_1, Faults::random);
             if (!result.violations().isEmpty()) {
-                // A login waits for its rollback by the wall clock, so a stalled JVM can change one run. A seed
-                // repeats.
+                // A login waits for its rollback by the wall clock, so a stalled JVM can change one run.
+                // A real fault shows again with the same seed.
                 result = RadiusSimulation.run(seed, FeatureLevel.LEVEL_1, Faults::random);
             }
             if (!result.violations().isEmpty()) {
