@@ -18,10 +18,10 @@ public final class AuditMetrics {
 
     /** Metric name to help text. */
     public static final Map<String, String> HELP = Map.ofEntries(
-            entry(VIOLATIONS, "Contradictions that audits found, by kind. Anything but 0 needs an operator."),
-            entry(AUDITS, "Audits of a segment's copy that were finished."),
-            entry(ROWS, "Rows that audits read and compared."),
-            entry(MENDED, "Entries of the subscriber index that did not fit their row and were put right."));
+            entry(VIOLATIONS, "Invariant violations found by audits, by kind; alert if above 0"),
+            entry(AUDITS, "Completed replica audits"),
+            entry(ROWS, "Rows audited"),
+            entry(MENDED, "Subscriber index entries repaired"));
 
     private final Map<Kind, Counter> violations = new EnumMap<>(Kind.class);
     private final Counter audits;

@@ -13,156 +13,139 @@ public enum ConfigKey {
             "cluster.peer_id",
             ValueKind.name(),
             "",
-            "Name of this node in status, metrics and logs. Empty: the address at which the others reach it."),
+            "Node name in status, metrics and logs. Empty: the advertised address."),
     PEERS(
             "cluster.peers",
             ValueKind.peers(),
             "",
-            "Peer addresses of the nodes that found the cluster, with or without this one, in any order; the same nodes on"
-                    + " every node, nine at most. Empty: a cluster of one node."),
-    PEER_ADDR(
-            "cluster.peer_addr",
-            ValueKind.fixedBind(),
-            ":9002",
-            "Where to listen for the other nodes: cluster and CLSet traffic."),
-    RAFT_ADDR(
-            "cluster.raft_addr",
-            ValueKind.fixedBind(),
-            ":9003",
-            "Where to listen for Raft traffic of the other nodes."),
+            "Peer addresses of the nodes that bootstrap the cluster, at most nine. List the same nodes on"
+                    + " each, in any order; a node may omit itself. Empty: a single-node cluster."),
+    PEER_ADDR("cluster.peer_addr", ValueKind.fixedBind(), ":9002", "Listen address for cluster and CLSet traffic."),
+    RAFT_ADDR("cluster.raft_addr", ValueKind.fixedBind(), ":9003", "Listen address for Raft traffic."),
     ADVERTISE_HOST(
             "cluster.advertise_host",
             ValueKind.host(),
             "",
-            "Host name or address at which the others reach this node. Empty: the host of peer_addr if it names one, else"
-                    + " the entry of peers that belongs to peer_id, else the name of the machine; 127.0.0.1 without"
-                    + " peers."),
+            "Host at which other nodes reach this node. Empty: the host of peer_addr, else the entry of"
+                    + " peers that matches peer_id, else the machine's host name (127.0.0.1 without peers)."),
     SEGMENTS(
             "cluster.segments",
             ValueKind.count(1, 64),
             "12",
-            "Number of segments, each decided by a Raft group of its own. Fixed when the cluster is founded. When a node"
-                    + " fails, only the pools in its segments wait for another; where all nodes share a few cores, 1 gives"
-                    + " out several times as much to few callers."),
-    NAMESPACE(
-            "clset.namespace",
-            ValueKind.name(),
-            "nexus",
-            "Accepted from older files, without effect: nodes find each other by peers."),
+            "Number of segments, each a Raft group. Fixed at bootstrap. A node failure pauses only the"
+                    + " segments that the node leads. With few clients and nodes that share a few cores, 1 gives"
+                    + " several times the throughput."),
+    NAMESPACE("clset.namespace", ValueKind.name(), "nexus", "Ignored. Accepted for compatibility with older files."),
     SYNC_INTERVAL(
             "clset.sync_interval",
             ValueKind.duration("100ms", "1h"),
             "5s",
-            "How often nodes compare their copies of records and drop tombstones that all have. Changes do not wait for"
-                    + " it: they are pushed as they happen."),
+            "Interval for comparing records between nodes and dropping tombstones that all nodes have."
+                    + " Changes are pushed immediately."),
     MAX_CLOCK_OFFSET(
             "clset.max_clock_offset",
             ValueKind.duration("10ms", "1m"),
             "500ms",
-            "How far apart the clocks of two nodes may be. Records stamped later than that are not taken until they are"
-                    + " due."),
+            "Tolerated clock skew between nodes. A record with a timestamp further ahead is deferred."),
     PEER_TTL(
             "clset.peer_ttl",
             ValueKind.duration("1s", "1h"),
             "30s",
-            "A node that was not heard of for this long is shown as DOWN. It does not move ownership: elections do."),
+            "Time without contact before a node is shown as DOWN. Does not affect leader election."),
     FAN_OUT(
             "clset.fan_out",
             ValueKind.count(1, 64),
             "8",
-            "Nodes that may follow one segment at this node; further ones are sent to these and follow them."),
+            "Maximum read replicas that stream one segment from this node. Others are redirected to those"
+                    + " replicas."),
     SCRUB_INTERVAL(
             "clset.scrub_interval",
             ValueKind.duration("1s", "720h"),
             "1h",
-            "Every segment is audited once in this time, read slowly: rows, digest, index, counters, history and allocator"
-                    + " against each other. What is wrong on the disk is repaired from another node."),
+            "Period of the background audit, which cross-checks each segment's rows, digest, index,"
+                    + " counters, history and allocator. Corrupt data is repaired from another node."),
     VIRTUAL_NODES(
             "hashring.virtual_nodes",
             ValueKind.count(1, 1_000),
             "150",
-            "Points on the ring for each node. Fixed when the cluster is founded."),
+            "Hash ring points per node. Fixed at bootstrap."),
     REPLICATION(
             "hashring.replication",
             ValueKind.count(0, 7),
             "0",
-            "Members of each segment's Raft group. 0 is what older files have and means the default, 3; never more than"
-                    + " there are nodes."),
+            "Voting replicas per segment, capped at the number of nodes. 0 means 3."),
     REBALANCE_DELAY(
             "hashring.rebalance_delay",
             ValueKind.duration("1s", "720h"),
             "5m",
-            "The seats of a node that did not answer for this long go to other nodes, if there are enough."),
-    GRPC_ADDR("api.grpc_addr", ValueKind.bind(), ":9000", "Where to listen for gRPC."),
-    HTTP_ADDR("api.http_addr", ValueKind.bind(), ":9001", "Where to listen for HTTP: REST, health, metrics."),
+            "Time before an unreachable node's voting replicas move to other nodes, if there are enough."),
+    GRPC_ADDR("api.grpc_addr", ValueKind.bind(), ":9000", "Listen address for gRPC."),
+    HTTP_ADDR("api.http_addr", ValueKind.bind(), ":9001", "Listen address for REST, health checks and metrics."),
     DATA_DIR(
             "node.data_dir",
             ValueKind.path(),
             "./nexus-data",
-            "Directory of everything this node keeps. Its node identity is in it: do not share or copy it."),
+            "Data directory. It holds the node's identity, so never share or copy it."),
     QUEUE_COMMANDS(
             "limits.queue_commands",
             ValueKind.count(16, 1_000_000),
             "8192",
-            "Commands that may wait for one segment; beyond that callers are told to come back (OVERLOADED)."),
+            "Maximum queued commands per segment. Further commands fail with OVERLOADED."),
     REQUEST_TIMEOUT(
             "limits.request_timeout",
             ValueKind.duration("100ms", "10m"),
             "5s",
-            "Time for a request whose caller sets no deadline."),
+            "Timeout for requests without a deadline."),
     REQUEST_TIMEOUT_MAX(
-            "limits.request_timeout_max",
-            ValueKind.duration("1s", "1h"),
-            "60s",
-            "Longest time that a caller's deadline can ask for."),
+            "limits.request_timeout_max", ValueKind.duration("1s", "1h"), "60s", "Upper limit on a client's deadline."),
     GRPC_CALLS(
             "limits.grpc_calls",
             ValueKind.count(1, 100_000),
             "1000",
-            "Calls in progress on one gRPC connection; further ones wait in the client."),
-    HTTP_THREADS("limits.http_threads", ValueKind.count(8, 256), "32", "Most threads that serve HTTP."),
+            "Maximum concurrent calls per gRPC connection. Further calls queue in the client."),
+    HTTP_THREADS("limits.http_threads", ValueKind.count(8, 256), "32", "Maximum HTTP server threads."),
     HTTP_CONNECTIONS(
             "limits.http_connections",
             ValueKind.count(16, 100_000),
             "4096",
-            "HTTP connections at one time; further ones wait to be accepted."),
+            "Maximum open HTTP connections. Further connections wait to be accepted."),
     CLOCK_OFFSET_WARN(
             "limits.clock_offset_warn",
             ValueKind.duration("10ms", "1h"),
             "500ms",
-            "A node whose clock is further than this from the median of the cluster's says so in its status."),
+            "Offset from the cluster's median clock above which the node's status shows a warning."),
     CLOCK_OFFSET_MAX(
             "limits.clock_offset_max",
             ValueKind.duration("10ms", "1h"),
             "2s",
-            "A node whose clock is further than this from the median does not use it: it stamps leases by the median."),
+            "Offset from the cluster's median clock above which the node uses the median for lease" + " timestamps."),
     WATCHERS(
             "limits.watchers",
             ValueKind.count(0, 100_000),
             "1000",
-            "Watches in progress at one time, over gRPC and HTTP together; further ones are told to ask another node."),
+            "Maximum concurrent watches, gRPC and HTTP combined. Further watchers must use another node."),
     WATCH_WINDOW(
             "limits.watch_window",
             ValueKind.bytes("1MiB", "1GiB"),
             "32MiB",
-            "Recent changes of all segments that are kept in the heap for watchers; who is further behind is told all anew."),
+            "Heap for recent changes of all segments. A watcher that falls further behind must" + " resynchronize."),
     SNAPSHOT_LOG_BYTES(
             "snapshots.snapshot_log_bytes",
             ValueKind.bytes("1MiB", "10GiB"),
             "32MiB",
-            "A segment is snapshotted, and its log can be cut, after this much of log."),
+            "Raft log growth that triggers a segment snapshot and allows log compaction."),
     SNAPSHOT_INTERVAL(
             "snapshots.snapshot_interval",
             ValueKind.duration("10s", "24h"),
             "10m",
-            "A segment that changed is snapshotted at least this often."),
+            "Maximum time between snapshots of a segment that has changed."),
     STORE_MEMORY(
             "store.store_memory",
             ValueKind.bytesOrAuto("16MiB", "64GiB"),
             "auto",
-            "Memory outside the Java heap for the store's cache and write buffers. auto: a 24th of what the machine or"
-                    + " container has, 128MiB to 1GiB. A million subscribers are looked up without reading from the disk"
-                    + " if there are 512MiB. Three bytes for each allocation come on top.");
+            "Off-heap memory for the store's cache and write buffers; each allocation takes three more"
+                    + " bytes. auto: 1/24 of machine or container memory, from 128MiB to 1GiB. 512MiB serves lookups"
+                    + " of a million subscribers without disk reads.");
 
     private static final String ENV_PREFIX = "NEXUS_";
 

@@ -62,7 +62,7 @@ public final class ConsensusMetrics {
         this.answered = meters.timer(STAGE_TIME, "stage", "answer");
         this.overloaded = meters.counter(OVERLOADED);
         this.retries = meters.counter(RETRIES);
-        this.decided = meters.counter(ROUTED, "result", "decided");
+        this.decided = meters.counter(ROUTED, "Client commands, by result: decided or an error reason", "decided");
         this.pauses = meters.counter(PAUSES);
     }
 
@@ -174,35 +174,30 @@ public final class ConsensusMetrics {
 
     private static Map<String, String> help() {
         Map<String, String> help = new TreeMap<>();
-        help.put(QUEUE, "Commands that wait for a batch on their owner, by segment");
-        help.put(IN_FLIGHT, "Batches between proposal and answer, by segment");
-        help.put(BATCHES, "Batches proposed on this node, by result: applied, refused or unknown");
-        help.put(COMMANDS, "Commands in the batches proposed on this node, by result of the batch");
-        help.put(BATCH_TIME, "Time from the proposal of a batch to its answer");
-        help.put(
-                STAGE_TIME,
-                "Where the time of a batch goes, by stage: queue (its first command waited for a batch), log (append, sync,"
-                        + " and a majority that has it; nexus_ratis_log_* say more), apply, answer");
-        help.put(OVERLOADED, "Commands refused because a queue was at its limit");
-        help.put(ROUTED_PENDING, "Commands of this node's callers that are not decided yet");
+        help.put(QUEUE, "Commands queued on the leader, by segment");
+        help.put(IN_FLIGHT, "Batches in flight, by segment");
+        help.put(BATCHES, "Batches proposed, by result: applied, refused or unknown");
+        help.put(COMMANDS, "Commands proposed, by batch result");
+        help.put(BATCH_TIME, "Batch latency from proposal to response");
+        help.put(STAGE_TIME, "Batch latency by stage: queue, log (append, fsync and quorum), apply, answer");
+        help.put(OVERLOADED, "Commands rejected by a full queue");
+        help.put(ROUTED_PENDING, "Client commands in flight");
         help.put(ROUTED, "Commands of this node's callers, by result: decided or the reason why not");
-        help.put(RETRIES, "Attempts beyond the first to get a command decided");
-        help.put(DEDUP_WINDOW, "How long a segment remembers request ids, by segment; at most 600");
-        help.put(PAUSES, "Times that this process stood still for seconds and refused writes after it");
-        help.put(GROUPS_STOPPED, "Groups that were stopped on this node after a failure");
-        help.put(GROUPS_MISSING, "Groups that should run on this node and do not");
-        help.put(TRANSFERS, "Leaderships handed to another member, by result");
+        help.put(RETRIES, "Command retries");
+        help.put(DEDUP_WINDOW, "Request id retention, by segment; at most 600");
+        help.put(PAUSES, "Process pauses of several seconds, after which writes were rejected");
+        help.put(GROUPS_STOPPED, "Local Raft groups stopped after a failure");
+        help.put(GROUPS_MISSING, "Assigned Raft groups not running on this node");
+        help.put(TRANSFERS, "Leadership transfers, by result");
         help.put(
-                SUCCESSIONS,
-                "Owners that broke their connection to this member, by what came of it: it stood for election at once,"
-                        + " was refused, or they were alive");
-        help.put(SNAPSHOTS, "Snapshots taken by schedule, by result");
-        help.put(HOUSEKEEPING, "Commands that this node proposed by itself, by kind: expire or tick");
-        help.put(FORWARD_PENDING, "Commands forwarded and not answered yet, by peer");
-        help.put(FORWARD_FRAMES, "Frames of commands sent to their owner, by peer");
-        help.put(FORWARD_COMMANDS, "Commands forwarded to their owner, by peer");
-        help.put(FORWARD_BREAKS, "Forwarding streams that broke, by peer");
-        help.put(FORWARD_SERVED, "Commands that other nodes forwarded to this one");
+                SUCCESSIONS, "Lost leader connections, by outcome: election started, election refused or leader alive");
+        help.put(SNAPSHOTS, "Scheduled snapshots, by result");
+        help.put(HOUSEKEEPING, "Internal commands proposed, by kind: expire or tick");
+        help.put(FORWARD_PENDING, "Forwarded commands in flight, by peer");
+        help.put(FORWARD_FRAMES, "Command frames sent to leaders, by peer");
+        help.put(FORWARD_COMMANDS, "Commands forwarded to leaders, by peer");
+        help.put(FORWARD_BREAKS, "Broken forwarding streams, by peer");
+        help.put(FORWARD_SERVED, "Forwarded commands received");
         help.putAll(RatisMetricNames.HELP);
         return Map.copyOf(help);
     }

@@ -14,45 +14,30 @@ final class RatisMetricNames {
     private static final String TIMES = "_count_total";
 
     private static final List<Row> ROWS = List.of(
-            row("leader_election", "electionCount", "elections_total", 1, "Elections that this member started"),
-            row("leader_election", "timeoutCount", "election_timeouts_total", 1, "Elections without a result in time"),
-            row("leader_election", "transferLeadershipCount", "transfers_total", 1, "Leaderships handed over"),
-            row(
-                    "leader_election",
-                    "lastLeaderElapsedTime",
-                    "leader_age_seconds",
-                    1e-3,
-                    "Since the leader was heard of"),
-            row("log_worker", "syncTime", "log_sync", 1, "Syncs of the log to disk"),
-            row("log_worker", "enqueuedTime", "log_queue", 1, "Waiting of log tasks for the log's thread"),
-            row("log_worker", "dataQueueSize", "log_queue_length", 1, "Log tasks that wait for the log's thread"),
-            row("log_worker", "appendEntryCount", "log_entries_total", 1, "Entries written to the log"),
-            row("log_worker", "purgeLog", "log_purge", 1, "Purges of the log"),
-            row("log_worker", "closedSegmentsSizeInBytes", "log_closed_bytes", 1, "Log files that are complete"),
-            row("log_worker", "openSegmentSizeInBytes", "log_open_bytes", 1, "The log file that is written"),
-            row("server", "%s_lastHeartbeatElapsedTime", "follower_age_seconds", 1e-9, "Since the follower answered"),
-            row("server", "%s_peerCommitIndex", "peer_commit_index", 1, "What the peer knows to be committed"),
-            row("server", "clientWriteRequest", "write", 1, "Writes of entries, from proposal to answer"),
-            row("server", "numPendingRequestInQueue", "pending_entries", 1, "Entries proposed and not answered"),
-            row(
-                    "server",
-                    "numResourceLimitHits",
-                    "resource_limit_hits_total",
-                    1,
-                    "Entries refused at Ratis' own limits"),
-            row("server", "numFailedClientWriteOnServer", "failed_writes_total", 1, "Entries that were not decided"),
-            row("server", "numInstallSnapshot", "installs_total", 1, "Snapshots that this member was sent"),
-            row("server", "retryCacheEntryCount", "retry_cache_entries", 1, "Answers that Ratis keeps for repeats"),
-            row(
-                    "log_appender",
-                    "follower_%s_match_index",
-                    "follower_match_index",
-                    1,
-                    "Log known to be on the follower"),
-            row("log_appender", "follower_%s_next_index", "follower_next_index", 1, "Entry sent to the follower next"),
-            row("state_machine", "appliedIndex", "applied_index", 1, "Last entry handed to the state machine"),
-            row("state_machine", "applyCompletedIndex", "apply_completed_index", 1, "Last entry that was applied"),
-            row("state_machine", "takeSnapshot", "snapshot", 1, "Snapshots taken"));
+            row("leader_election", "electionCount", "elections_total", 1, "Elections started"),
+            row("leader_election", "timeoutCount", "election_timeouts_total", 1, "Election timeouts"),
+            row("leader_election", "transferLeadershipCount", "transfers_total", 1, "Leadership transfers"),
+            row("leader_election", "lastLeaderElapsedTime", "leader_age_seconds", 1e-3, "Time since leader contact"),
+            row("log_worker", "syncTime", "log_sync", 1, "Log fsync"),
+            row("log_worker", "enqueuedTime", "log_queue", 1, "Log task wait"),
+            row("log_worker", "dataQueueSize", "log_queue_length", 1, "Queued log tasks"),
+            row("log_worker", "appendEntryCount", "log_entries_total", 1, "Log entries appended"),
+            row("log_worker", "purgeLog", "log_purge", 1, "Log purge"),
+            row("log_worker", "closedSegmentsSizeInBytes", "log_closed_bytes", 1, "Size of closed log files"),
+            row("log_worker", "openSegmentSizeInBytes", "log_open_bytes", 1, "Size of the open log file"),
+            row("server", "%s_lastHeartbeatElapsedTime", "follower_age_seconds", 1e-9, "Time since follower contact"),
+            row("server", "%s_peerCommitIndex", "peer_commit_index", 1, "Commit index"),
+            row("server", "clientWriteRequest", "write", 1, "Raft write"),
+            row("server", "numPendingRequestInQueue", "pending_entries", 1, "Entries in flight"),
+            row("server", "numResourceLimitHits", "resource_limit_hits_total", 1, "Entries rejected by Ratis limits"),
+            row("server", "numFailedClientWriteOnServer", "failed_writes_total", 1, "Failed Raft writes"),
+            row("server", "numInstallSnapshot", "installs_total", 1, "Snapshots received"),
+            row("server", "retryCacheEntryCount", "retry_cache_entries", 1, "Retry cache size"),
+            row("log_appender", "follower_%s_match_index", "follower_match_index", 1, "Match index"),
+            row("log_appender", "follower_%s_next_index", "follower_next_index", 1, "Next index"),
+            row("state_machine", "appliedIndex", "applied_index", 1, "Last index passed to the state machine"),
+            row("state_machine", "applyCompletedIndex", "apply_completed_index", 1, "Last applied index"),
+            row("state_machine", "takeSnapshot", "snapshot", 1, "Snapshot"));
 
     static final Map<String, String> HELP = help();
 
@@ -113,8 +98,8 @@ final class RatisMetricNames {
         Map<String, String> help = new TreeMap<>();
         for (Row row : ROWS) {
             if (row.timer()) {
-                help.put(row.time(), row.help + ": time in total, by segment");
-                help.put(row.times(), row.help + ": how many, by segment");
+                help.put(row.time(), row.help + " time, by segment");
+                help.put(row.times(), row.help + " count, by segment");
             } else {
                 help.put(row.gauge(), row.help + (row.name.contains(PEER) ? ", by segment and peer" : ", by segment"));
             }

@@ -19,32 +19,31 @@ public final class StatusTable {
     public static Row row(Reason reason) {
         return switch (reason) {
             case INVALID_FIELD ->
-                rejects(reason, Status.Code.INVALID_ARGUMENT, 400, "correct the field that the error names");
-            case MESSAGE_TOO_LARGE -> rejects(reason, Status.Code.RESOURCE_EXHAUSTED, 413, "send less in one request");
-            case NO_SUCH_POOL -> rejects(reason, Status.Code.NOT_FOUND, 404, "list the pools, or create this one");
-            case NO_SUCH_ALLOCATION -> rejects(reason, Status.Code.NOT_FOUND, 404, "take it as released, or allocate");
+                rejects(reason, Status.Code.INVALID_ARGUMENT, 400, "correct the field named in the error");
+            case MESSAGE_TOO_LARGE -> rejects(reason, Status.Code.RESOURCE_EXHAUSTED, 413, "send a smaller request");
+            case NO_SUCH_POOL -> rejects(reason, Status.Code.NOT_FOUND, 404, "check the pool id, or create the pool");
+            case NO_SUCH_ALLOCATION ->
+                rejects(reason, Status.Code.NOT_FOUND, 404, "treat the allocation as released, or allocate again");
             case POOL_EXHAUSTED ->
                 rejects(
                         reason,
                         Status.Code.RESOURCE_EXHAUSTED,
                         409,
-                        "use another pool, or release addresses; asking another node does not help");
-            case ADDRESS_TAKEN ->
-                rejects(reason, Status.Code.ALREADY_EXISTS, 409, "ask for another address, or for any");
+                        "use another pool, or release addresses; other nodes give the same result");
+            case ADDRESS_TAKEN -> rejects(reason, Status.Code.ALREADY_EXISTS, 409, "request another address");
             case NOT_ALLOCATABLE ->
                 rejects(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
-                        "ask for an address that is not network, broadcast, gateway or excluded");
+                        "request an address that is not a network, broadcast, default gateway or excluded address");
             case POOL_EXISTS ->
-                rejects(reason, Status.Code.ALREADY_EXISTS, 409, "compare the pool that exists, or use another id");
-            case POOL_OVERLAPS ->
-                rejects(reason, Status.Code.ALREADY_EXISTS, 409, "use another CIDR, or another address space");
+                rejects(reason, Status.Code.ALREADY_EXISTS, 409, "compare with the existing pool, or use another id");
+            case POOL_OVERLAPS -> rejects(reason, Status.Code.ALREADY_EXISTS, 409, "use another CIDR or address space");
             case POOL_IN_USE ->
                 rejects(reason, Status.Code.FAILED_PRECONDITION, 409, "release the pool's allocations first");
             case POOL_SEALED ->
-                rejects(reason, Status.Code.FAILED_PRECONDITION, 409, "use another pool: this one is being deleted");
+                rejects(reason, Status.Code.FAILED_PRECONDITION, 409, "use another pool; this one is being deleted");
             case REQUEST_ID_REUSED ->
                 rejects(reason, Status.Code.ALREADY_EXISTS, 409, "use a new request_id for a new request");
             case GENERATION_CHANGED ->
@@ -52,55 +51,59 @@ public final class StatusTable {
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
-                        "leave it alone: what was meant has ended, and the subscriber was given an address anew");
+                        "do nothing; that allocation has ended and the subscriber has a newer one");
             case NO_SUCH_RECORD ->
-                rejects(reason, Status.Code.NOT_FOUND, 404, "write it, or ask a node that has heard of it");
+                rejects(
+                        reason,
+                        Status.Code.NOT_FOUND,
+                        404,
+                        "create the record, or read from a node that has replicated it");
             case VERSION_MISMATCH ->
-                rejects(reason, Status.Code.ABORTED, 412, "read the record again, and decide again");
+                rejects(reason, Status.Code.ABORTED, 412, "read the record again before updating it");
             case SUBSCRIBER_LIMIT ->
                 rejects(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
-                        "release something that the subscriber has in this pool");
+                        "release one of the subscriber's allocations in this pool");
             case ADDRESS_HELD ->
                 rejects(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
-                        "ask for another address, or for any: this one is held for its last owner");
+                        "request another address; this one is on hold for its previous holder");
             case ADDRESS_QUARANTINED ->
                 rejects(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
-                        "ask for another address, or for any: this one was released a short time ago");
+                        "request another address; this one was released recently");
             case ADDRESS_DECLINED ->
                 rejects(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
-                        "ask for another address, or for any: this one was found in use elsewhere");
+                        "request another address; this one was reported in use elsewhere");
             case ADDRESS_RESERVED ->
                 rejects(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
-                        "ask for another address, or for any: this one is reserved for somebody else");
+                        "request another address; this one is reserved for another subscriber");
             case POOL_DRAINING ->
-                rejects(reason, Status.Code.FAILED_PRECONDITION, 409, "use another pool: this one is being emptied");
+                rejects(reason, Status.Code.FAILED_PRECONDITION, 409, "use another pool; this one is draining");
             case POOL_CHANGED ->
                 rejects(
                         reason,
                         Status.Code.ABORTED,
                         409,
-                        "read the pool again, and repeat the change if it still fits");
+                        "read the pool again, and repeat the change if it still applies");
             case MEMBERSHIP_REFUSED ->
                 rejects(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
-                        "do what the message says: a new token, another name, or another node");
+                        "follow the message: use a new join token, another name or another node");
             case UPGRADE_REQUIRED ->
                 rejects(
                         reason,
@@ -108,21 +111,25 @@ public final class StatusTable {
                         409,
                         "upgrade every node, then run `nexus upgrade finalize`");
             case REALM_TAKEN ->
-                rejects(reason, Status.Code.ALREADY_EXISTS, 409, "use another realm, or change the ISP that has it");
+                rejects(
+                        reason,
+                        Status.Code.ALREADY_EXISTS,
+                        409,
+                        "use another realm, or remove it from the ISP that has it");
             case NO_LEADER ->
-                fails(reason, 503, "retry after the time given: the segment is electing a leader or has no majority");
-            case OVERLOADED -> fails(reason, 503, "retry after the time given, with backoff");
-            case NODE_STARTING -> fails(reason, 503, "retry after the time given, or ask another node");
+                fails(reason, 503, "retry after the given delay; the segment is electing a leader or has no quorum");
+            case OVERLOADED -> fails(reason, 503, "retry after the given delay, with backoff");
+            case NODE_STARTING -> fails(reason, 503, "retry after the given delay, or use another node");
             case OWNER_UNREACHABLE ->
-                fails(reason, 503, "retry, or ask another node: this one cannot tell whether it exists");
-            case STALE_READ -> fails(reason, 503, "retry, ask another node, or accept older data");
+                fails(reason, 503, "retry, or use another node; this one cannot reach the segment leader");
+            case STALE_READ -> fails(reason, 503, "retry, use another node, or accept older data");
             case OUTCOME_UNKNOWN ->
                 new Row(
                         reason,
                         Status.Code.DEADLINE_EXCEEDED,
                         504,
                         true,
-                        "repeat the same request with the same request_id, or look it up");
+                        "retry with the same request_id, or look up the result");
             // Clients that do not know this reason must not conclude from the status that nothing was changed.
             case RETRY_EXPIRED ->
                 rejects(
@@ -135,18 +142,20 @@ public final class StatusTable {
                         reason,
                         Status.Code.DATA_LOSS,
                         500,
-                        "drop the token and read again: its write may have been lost with the segment's majority");
-            case NODE_STOPPING -> fails(reason, 503, "ask another node; a watch goes on there with its last token");
+                        "read again without the consistency token; its write may have been lost with the segment's"
+                                + " quorum");
+            case NODE_STOPPING ->
+                fails(reason, 503, "use another node; resume a watch there with its last resume token");
             case SEGMENT_RECOVERING ->
-                fails(
-                        reason,
-                        503,
-                        "retry after the time given: the segment was rebuilt, or the pool comes back from a backup: what"
-                                + " was given is being settled");
+                fails(reason, 503, "retry after the given delay; a segment recovery or pool restore is in progress");
             case UNIMPLEMENTED ->
-                rejects(reason, Status.Code.UNIMPLEMENTED, 501, "do not call this; see the message for what to use");
+                rejects(reason, Status.Code.UNIMPLEMENTED, 501, "use the alternative named in the message");
             case INVARIANT_BROKEN ->
-                rejects(reason, Status.Code.INTERNAL, 500, "report it with the node's log; other segments go on");
+                rejects(
+                        reason,
+                        Status.Code.INTERNAL,
+                        500,
+                        "report a bug with the node's log; other segments keep running");
         };
     }
 

@@ -27,19 +27,17 @@ public final class FeedMetrics {
 
     /** Metric name to help text. */
     public static final Map<String, String> HELP = Map.ofEntries(
-            entry(
-                    LATENCY,
-                    "Time from a step's commit on this node to a follower's acknowledgement, by this node's clock; each follower acknowledges one step in 50 ms at most."),
-            entry(ENTRIES, "Allocations in this node's store, all segments."),
-            entry(LAG, "Steps that another node is known to have and this node has not, by stream."),
-            entry(DIVERGENCE, "Copies found to differ from the log at an equal position."),
-            entry(CATCH_UP_BYTES, "Bytes of rows received to replace whole segments."),
-            entry(REDIRECTS, "Followers sent to another node because as many as may follow a stream here already did."),
-            entry(REPAIRS, "Copies that were corrected by comparing ranges of keys with another node."),
-            entry(REPAIRED_ROWS, "Rows that such repairs corrected."),
-            entry(REPAIR_BYTES, "Bytes sent and received to find out what differs, corrected rows included."),
-            entry(SCRUB_PROGRESS, "Share of the segments that were read and checked in the pass under way, 0 to 1."),
-            entry(SCRUB_BYTES, "Bytes of rows read to check them against their digest."));
+            entry(LATENCY, "Time until a read replica acknowledges a change, sampled at most every 50 ms"),
+            entry(ENTRIES, "Allocations stored on this node"),
+            entry(LAG, "Change sets this node is known to be behind, by stream"),
+            entry(DIVERGENCE, "Replicas that differed from the log at the same position"),
+            entry(CATCH_UP_BYTES, "Bytes received in full segment transfers"),
+            entry(REDIRECTS, "Read replicas redirected because of clset.fan_out"),
+            entry(REPAIRS, "Replicas repaired by key range comparison"),
+            entry(REPAIRED_ROWS, "Rows corrected by repairs"),
+            entry(REPAIR_BYTES, "Bytes sent and received for repairs"),
+            entry(SCRUB_PROGRESS, "Fraction of segments checked in the current scrub, 0 to 1"),
+            entry(SCRUB_BYTES, "Bytes checked against digests"));
 
     private final Meters meters;
     private final Timer latency;

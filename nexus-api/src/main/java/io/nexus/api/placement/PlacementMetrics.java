@@ -16,12 +16,10 @@ public final class PlacementMetrics {
 
     /** Metric name to help text. */
     public static final Map<String, String> HELP = Map.ofEntries(
-            entry(MOVES, "Seats that are on their way from one node to another."),
-            entry(ENDED, "Moves of seats that ended while this node led the meta group, by result: done or given_up."),
-            entry(
-                    DEGRADED,
-                    "Segments, the meta group included and lone ones not, with a member that does not do its part."),
-            entry(REFUSED, "Steps of a move or of a node that the meta group refused or could not decide."));
+            entry(MOVES, "Replica moves in progress"),
+            entry(ENDED, "Replica moves ended while this node led the meta group, by result: done or given_up"),
+            entry(DEGRADED, "Raft groups with an unhealthy member, excluding single-replica groups"),
+            entry(REFUSED, "Placement commands that the meta group rejected or could not commit"));
 
     private final Meters meters;
     private final Counter done;

@@ -27,18 +27,16 @@ public final class RecordMetrics {
     /** Metric name to help text. */
     public static final Map<String, String> HELP = Map.ofEntries(
             entry(LIVE, "Records (subscriber configurations, sessions, devices) on this node"),
-            entry(WRITE_SECONDS, "Time from the arrival of a record's write to its answer, the disk included"),
-            entry(QUEUE, "Writes of records that wait for the writer thread"),
-            entry(OVERLOADED, "Writes of records refused because too many were waiting"),
-            entry(RECEIVED, "Writes of records that other nodes sent"),
-            entry(FUTURE, "Times that a node's writes were not taken because its clock is ahead, by peer"),
-            entry(
-                    DIVERGENCE,
-                    "Copies of records found to differ although they have the same writes, or to be other than what was written"),
-            entry(CATCH_UPS, "Transfers of records that this node asked for, by kind"),
-            entry(DROPPED, "Tombstones of records that every node had and this one dropped"),
-            entry(FOLLOWED, "Nodes whose record writes are coming in"),
-            entry(STALENESS, "Age of this node's records at most; NaN until every other node was caught up with once"));
+            entry(WRITE_SECONDS, "Record write latency, including the disk write"),
+            entry(QUEUE, "Queued record writes"),
+            entry(OVERLOADED, "Record writes rejected by a full queue"),
+            entry(RECEIVED, "Record writes received from peers"),
+            entry(FUTURE, "Times a peer's writes were deferred because its clock is ahead, by peer"),
+            entry(DIVERGENCE, "Record replicas found corrupt, or different despite identical writes"),
+            entry(CATCH_UPS, "Record transfers requested by this node, by kind"),
+            entry(DROPPED, "Record tombstones dropped"),
+            entry(FOLLOWED, "Peers streaming record writes to this node"),
+            entry(STALENESS, "Upper bound on record staleness; NaN until caught up with every peer once"));
 
     private final Meters meters;
     private final Counter conflicts;

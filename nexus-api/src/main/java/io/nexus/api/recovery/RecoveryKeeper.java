@@ -34,8 +34,8 @@ public final class RecoveryKeeper implements AutoCloseable {
     private static final String UNSETTLED = "nexus_segments_unsettled";
 
     /** Metric name to help text. */
-    public static final Map<String, String> HELP = Map.of(
-            UNSETTLED, "Rebuilt segments of this node that give out nothing new until it is settled what others held");
+    public static final Map<String, String> HELP =
+            Map.of(UNSETTLED, "Recovered segments on this node that block new allocations until they are settled");
 
     private static final long LOOK_MILLIS = 250;
     private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(2);

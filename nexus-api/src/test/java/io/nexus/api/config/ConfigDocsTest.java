@@ -27,13 +27,13 @@ final class ConfigDocsTest {
                 .collect(Collectors.joining());
         DocFile.holdsPart(
                 "docs/reference/configuration.md",
-                "\n| key | variable | value | default | meaning |\n|---|---|---|---|---|\n" + rows + "\n");
+                "\n| Key | Variable | Value | Default | Description |\n|---|---|---|---|---|\n" + rows + "\n");
     }
 
     @Test
     void sampleFile_hasEveryKeyWithItsDefault() {
         StringBuilder out = new StringBuilder(
-                "# Every key of a Nexus node with its default. See docs/reference/configuration.md.\n");
+                "# All Nexus configuration keys with their defaults. See docs/reference/configuration.md.\n");
         String section = "";
         for (ConfigKey key : ConfigKey.values()) {
             if (!key.section().equals(section)) {

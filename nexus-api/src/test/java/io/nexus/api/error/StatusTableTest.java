@@ -21,8 +21,7 @@ final class StatusTableTest {
                 .collect(Collectors.joining());
         DocFile.holdsPart(
                 "docs/reference/errors.md",
-                "\n| reason | gRPC status | HTTP status | passes by itself | what to do |\n|---|---|---|---|---|\n"
-                        + rows + "\n");
+                "\n| Reason | gRPC | HTTP | Retryable | Action |\n|---|---|---|---|---|\n" + rows + "\n");
     }
 
     @ParameterizedTest

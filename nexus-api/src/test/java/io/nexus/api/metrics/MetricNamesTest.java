@@ -31,7 +31,8 @@ final class MetricNamesTest {
                         .formatted(metric.name(), type(metric), labels(metric), metric.help()))
                 .collect(Collectors.joining());
         DocFile.holdsPart(
-                "docs/reference/metrics.md", "\n| name | type | labels | what |\n|---|---|---|---|\n" + rows + "\n");
+                "docs/reference/metrics.md",
+                "\n| Name | Type | Labels | Description |\n|---|---|---|---|\n" + rows + "\n");
     }
 
     @Test
