@@ -47,6 +47,8 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <swagger-parser.version>2.1.35</swagger-parser.version>
+    <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <!-- benchmarks of the inner parts, profile jmh only; GPL 2 with Classpath Exception, never shipped -->
     <jmh.version>1.37</jmh.version>
     <exec-plugin.version>3.5.0</exec-plugin.version>
@@ -106,6 +108,8 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>${swagger-parser.version}</version></dependency>
+      <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -5,6 +5,7 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.MethodNotAllowedResponse;
+import io.javalin.router.Endpoint;
 import io.nexus.api.audit.Verifications;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
@@ -23,6 +24,7 @@ import io.nexus.api.watch.Watches;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -115,11 +117,22 @@ public final class HttpServer implements AutoCloseable {
 
     /** The port that it listens on; only between start and close. */
     public int port() {
+        return running().port();
+    }
+
+    /** Returns the handlers registered with Javalin. The server must be running. */
+    List<Endpoint> endpoints() {
+        return running().unsafe.internalRouter.allHttpHandlers().stream()
+                .map(parsed -> parsed.endpoint)
+                .toList();
+    }
+
+    private Javalin running() {
         Javalin running = javalin;
         if (running == null) {
             throw new IllegalStateException("not started");
         }
-        return running.port();
+        return running;
     }
 
     /** Takes nothing new, waits some seconds for requests under way, then ends connections. Idempotent. */

@@ -1,25 +1,26 @@
 package io.nexus.api.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.http.openapi.OpenApi;
-import io.nexus.api.http.openapi.OpenApi.Route;
-import java.util.ArrayList;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** {@code GET /openapi.json}: what the routes take and answer, made of the routes themselves when the server starts. */
+/** Serves {@code GET /openapi.json}. The first request loads the document, so YAML parsing does not delay startup. */
 final class OpenApiRoutes {
     private final String version;
+    /** Guarded by this. The tree is never modified after loading. */
+    private @Nullable ObjectNode document;
 
     OpenApiRoutes(String version) {
         this.version = version;
     }
 
-    /** After all others. */
     void register(Routes routes) {
-        List<Route> all = new ArrayList<>(routes.table());
-        all.add(new Route("GET", WatchStream.PATH)); // served below the routes
-        all.add(new Route("GET", "/openapi.json"));
-        ObjectNode document = OpenApi.document(all, version);
-        routes.get("/openapi.json", exchange -> exchange.json(200, document));
+        routes.get("/openapi.json", exchange -> exchange.json(200, document()));
+    }
+
+    private synchronized ObjectNode document() {
+        if (document == null) {
+            document = OpenApiDocument.load(version);
+        }
+        return document;
     }
 }

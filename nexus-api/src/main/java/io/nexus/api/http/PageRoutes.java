@@ -37,8 +37,8 @@ final class PageRoutes {
     private record PageFile(String type, String text, String tag) {}
 
     void register(Routes routes) {
-        routes.file("/", exchange -> answer(exchange, FIRST));
-        routes.file("/page/{file}", exchange -> {
+        routes.get("/", exchange -> answer(exchange, FIRST));
+        routes.get("/page/{file}", exchange -> {
             Matcher name = NAME.matcher(exchange.path("file"));
             if (!name.matches()) {
                 throw new NotFoundResponse();

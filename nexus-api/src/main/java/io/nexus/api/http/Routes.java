@@ -5,10 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
-import io.nexus.api.http.openapi.OpenApi;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -21,8 +18,6 @@ final class Routes {
     private final RoutesConfig routes;
     private final Terms terms;
     private final Map<String, String> spelling;
-    /** All that were registered, of every dialect. */
-    private final List<OpenApi.Route> table;
 
     /**
      * What holds for every request.
@@ -32,31 +27,24 @@ final class Routes {
     record Terms(Duration timeout, Executor executor, Bodies bodies) {}
 
     Routes(RoutesConfig routes, Terms terms) {
-        this(routes, terms, Map.of(), new ArrayList<>());
+        this(routes, terms, Map.of());
     }
 
-    private Routes(RoutesConfig routes, Terms terms, Map<String, String> spelling, List<OpenApi.Route> table) {
+    private Routes(RoutesConfig routes, Terms terms, Map<String, String> spelling) {
         this.routes = routes;
         this.terms = terms;
         this.spelling = spelling;
-        this.table = table;
     }
 
     /** The same with other names for some fields. */
     Routes spelling(Map<String, String> names) {
-        return new Routes(routes, terms, names, table);
+        return new Routes(routes, terms, names);
     }
 
     /** Also answers HEAD: with the same status and headers. */
     void get(String path, Consumer<Exchange> action) {
         add(HandlerType.GET, path, action);
         add(HandlerType.HEAD, path, action);
-    }
-
-    /** The same for a file of the page for people: it is no part of the API and of its description. */
-    void file(String path, Consumer<Exchange> action) {
-        handle(HandlerType.GET, path, action);
-        handle(HandlerType.HEAD, path, action);
     }
 
     void post(String path, Consumer<Exchange> action) {
@@ -75,19 +63,7 @@ final class Routes {
         add(HandlerType.DELETE, path, action);
     }
 
-    /** What was registered so far; HEAD goes without saying. */
-    List<OpenApi.Route> table() {
-        return List.copyOf(table);
-    }
-
     private void add(HandlerType method, String path, Consumer<Exchange> action) {
-        if (!method.equals(HandlerType.HEAD)) {
-            table.add(new OpenApi.Route(method.name(), path));
-        }
-        handle(method, path, action);
-    }
-
-    private void handle(HandlerType method, String path, Consumer<Exchange> action) {
         routes.addHttpHandler(method, path, context -> run(context, path, action));
     }
 

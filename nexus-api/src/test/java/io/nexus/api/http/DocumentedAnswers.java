@@ -13,10 +13,12 @@ import java.util.TreeSet;
 /** Holds answers to an OpenAPI document: status, media type, and the shape of the body, field by field. */
 final class DocumentedAnswers {
     private final JsonNode document;
+    private final StrictSchemaValidator validator;
     private final Set<String> seen = new TreeSet<>();
 
     DocumentedAnswers(JsonNode document) {
         this.document = document;
+        this.validator = new StrictSchemaValidator(document);
     }
 
     /** Operations with status and media type of their answers, like {@code GET /health 200 text/plain}. */
@@ -76,9 +78,9 @@ final class DocumentedAnswers {
                 .isTrue();
         seen.add(what + " " + mediaType);
         if (mediaType.equals("application/json")) {
-            List<String> problems = new ArrayList<>();
-            check(content.path(mediaType).path("schema"), answer.json(), "", problems);
-            assertThat(problems).as("%s: %s", what, answer.body()).isEmpty();
+            assertThat(validator.validate(content.path(mediaType).path("schema"), answer.json()))
+                    .as("%s: %s", what, answer.body())
+                    .isEmpty();
         }
     }
 
@@ -99,72 +101,5 @@ final class DocumentedAnswers {
 
     private static long braces(String path) {
         return path.chars().filter(c -> c == '{').count();
-    }
-
-    private void check(JsonNode schema, JsonNode value, String at, List<String> problems) {
-        if (schema.has("$ref")) {
-            check(document.at(schema.path("$ref").asText().substring(1)), value, at, problems);
-            return;
-        }
-        if (schema.has("anyOf")) {
-            checkAny(schema.path("anyOf"), value, at, problems);
-            return;
-        }
-        String type = schema.path("type").asText("");
-        boolean fits = switch (type) {
-            case "object" -> value.isObject();
-            case "array" -> value.isArray();
-            case "string" -> value.isTextual();
-            case "integer" -> value.isIntegralNumber();
-            case "number" -> value.isNumber();
-            case "boolean" -> value.isBoolean();
-            default -> type.isEmpty();
-        };
-        if (!fits) {
-            problems.add(at + " is no " + type + ": " + value);
-        } else if (schema.has("enum") && !contains(schema.path("enum"), value)) {
-            problems.add(at + " is none of " + schema.path("enum") + ": " + value);
-        } else if (value.isArray()) {
-            value.forEach(item -> check(schema.path("items"), item, at + "[]", problems));
-        } else if (value.isObject() && type.equals("object") && schema.has("properties")) {
-            checkFields(schema, value, at, problems);
-        }
-    }
-
-    private void checkAny(JsonNode schemas, JsonNode value, String at, List<String> problems) {
-        List<String> last = new ArrayList<>();
-        for (JsonNode schema : schemas) {
-            last.clear();
-            check(schema, value, at, last);
-            if (last.isEmpty()) {
-                return;
-            }
-        }
-        problems.addAll(last);
-    }
-
-    private void checkFields(JsonNode schema, JsonNode value, String at, List<String> problems) {
-        schema.path("required").forEach(name -> {
-            if (!value.has(name.asText())) {
-                problems.add(at + " has no " + name.asText());
-            }
-        });
-        value.properties().forEach(field -> {
-            JsonNode known = schema.path("properties").path(field.getKey());
-            if (known.isMissingNode()) {
-                problems.add(at + "." + field.getKey() + " is not documented");
-            } else {
-                check(known, field.getValue(), at + "." + field.getKey(), problems);
-            }
-        });
-    }
-
-    private static boolean contains(JsonNode values, JsonNode value) {
-        for (JsonNode each : values) {
-            if (each.equals(value)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

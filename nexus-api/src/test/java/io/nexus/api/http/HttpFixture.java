@@ -28,7 +28,7 @@ final class HttpFixture implements AutoCloseable {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     final LocalCluster cluster = new LocalCluster();
-    private final HttpServer server;
+    final HttpServer server;
     private final int port;
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -1,0 +1,2803 @@
+# The HTTP API of Nexus. Each node serves this document at GET /openapi.json, with its own version in info.version.
+# Update it together with the routes: OpenApiTest, OpenApiSchemasTest and OpenApiAnswersTest compare it with the server.
+openapi: '3.1.0'
+
+info:
+  title: Nexus
+  version: unversioned
+  description: >-
+    Clustered IP address allocation. Any node accepts any request. An error response has a body if the request was a
+    POST, PUT or PATCH, or if it accepts application/json.
+  license:
+    name: Apache 2.0
+    identifier: Apache-2.0
+
+tags:
+  - {name: allocations, description: 'Allocate, renew, release and look up addresses.'}
+  - {name: pools, description: Address pools and reservations.}
+  - {name: groups, description: 'Pool groups, which allocate from several pools in order.'}
+  - {name: isps, description: ISP configurations.}
+  - {name: records, description: 'Subscriber, session and device records.'}
+  - {name: radius, description: Endpoints for the FreeRADIUS rlm_rest module.}
+  - {name: short routes, description: Routes that mirror the gRPC API and return its messages as JSON.}
+  - {name: operations, description: 'Health, status, metrics, verification and the key space.'}
+
+paths:
+  /api/v1/allocations:
+    get:
+      operationId: listAllocations
+      tags: [allocations]
+      summary: List allocations
+      description: An allocation must match every filter.
+      parameters:
+        - $ref: '#/components/parameters/PoolFilter'
+        - $ref: '#/components/parameters/GatewayFilter'
+        - $ref: '#/components/parameters/CircuitFilter'
+        - $ref: '#/components/parameters/Within'
+        - $ref: '#/components/parameters/PageSize'
+        - $ref: '#/components/parameters/PageToken'
+        - $ref: '#/components/parameters/ListFormat'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The matching allocations. A JSON page can be short even if another page follows.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/AllocationPage'}}
+            application/x-ndjson: {schema: {type: string}}
+            text/csv: {schema: {type: string}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    post:
+      operationId: allocate
+      tags: [allocations]
+      summary: Allocate an address
+      description: Repeating the request returns the same address.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/AllocateBodyV1'}}}
+      responses:
+        '200':
+          description: The subscriber already holds this allocation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
+        '201':
+          description: The address was allocated.
+          content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409': {$ref: '#/components/responses/AllocationRejected'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '422':
+          description: Replaces 409 when the pool rejects a subscriber that holds an address in another pool.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/allocations/by-ip/{ip}:
+    get:
+      operationId: getByAddress
+      tags: [allocations]
+      summary: Look up the allocation that contains an address
+      parameters:
+        - $ref: '#/components/parameters/Ip'
+        - $ref: '#/components/parameters/Space'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The allocation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/FoundAllocation'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/Error', description: The allocation does not exist (NO_SUCH_ALLOCATION).}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/allocations/{subscriber}:
+    get:
+      operationId: getAllocation
+      tags: [allocations]
+      summary: Look up a subscriber's allocations
+      description: >-
+        Results are ordered IPv4 before IPv6, then newest first. `GET /api/v1/allocations/expiring?within=1h` lists
+        expiring allocations instead, and accepts the filter, paging and format parameters.
+      parameters:
+        - $ref: '#/components/parameters/Subscriber'
+        - $ref: '#/components/parameters/PoolFilter'
+        - name: all
+          in: query
+          schema: {type: boolean}
+          description: Return all of the subscriber's allocations as a list.
+        - name: within
+          in: query
+          schema: {type: string}
+          description: >-
+            With `expiring` as the subscriber, list the leases that expire within this duration, such as `1h`.
+        - $ref: '#/components/parameters/GatewayFilter'
+        - $ref: '#/components/parameters/CircuitFilter'
+        - $ref: '#/components/parameters/PageSize'
+        - $ref: '#/components/parameters/PageToken'
+        - $ref: '#/components/parameters/ListFormat'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The first allocation, a list with `all=true`, or a page with `within`.
+          content:
+            application/json:
+              schema:
+                anyOf:
+                  - $ref: '#/components/schemas/FoundAllocation'
+                  - $ref: '#/components/schemas/AllocationList'
+                  - $ref: '#/components/schemas/AllocationPage'
+            application/x-ndjson: {schema: {type: string}}
+            text/csv: {schema: {type: string}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    delete:
+      operationId: release
+      tags: [allocations]
+      summary: Release a subscriber's allocations
+      parameters:
+        - $ref: '#/components/parameters/Subscriber'
+        - $ref: '#/components/parameters/PoolFilter'
+        - name: all
+          in: query
+          schema: {type: boolean}
+          description: Release all allocations even with a `request_id`, which otherwise selects one.
+        - name: generation
+          in: query
+          schema: {type: integer}
+          description: With `pool_id`, release only if the allocation still has this generation.
+        - name: gateway_id
+          in: query
+          schema: {type: string}
+          description: With `pool_id`, do not release an allocation that has moved to another BNG.
+        - {name: duid, in: query, schema: {type: string}, description: 'With `pool_id`, the DUID of the DHCPv6 client.'}
+        - {name: iaid, in: query, schema: {type: integer}, description: 'With `duid`, the identity association id.'}
+        - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/RetryAge'
+      responses:
+        '204':
+          description: The allocations were released.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '409': {$ref: '#/components/responses/AllocationConflict'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/allocations/{subscriber}/confirm:
+    post:
+      operationId: confirm
+      tags: [allocations]
+      summary: Confirm an offer
+      parameters:
+        - $ref: '#/components/parameters/Subscriber'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/ConfirmBodyV1'}}}
+      responses:
+        '200':
+          description: The confirmed allocation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '409': {$ref: '#/components/responses/AllocationConflict'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/allocations/{subscriber}/decline:
+    post:
+      operationId: decline
+      tags: [allocations]
+      summary: Decline an address that is in use elsewhere
+      parameters:
+        - $ref: '#/components/parameters/Subscriber'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/EndBodyV1'}}}
+      responses:
+        '204':
+          description: The address is withheld for the pool's `decline_seconds`.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '409': {$ref: '#/components/responses/AllocationConflict'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/allocations/{subscriber}/renew:
+    post:
+      operationId: renew
+      tags: [allocations]
+      summary: Renew a subscriber's leases
+      parameters:
+        - $ref: '#/components/parameters/Subscriber'
+        - $ref: '#/components/parameters/PoolFilter'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: false
+        content: {application/json: {schema: {$ref: '#/components/schemas/RenewBodyV1'}}}
+      responses:
+        '200':
+          description: The renewed allocation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '409': {$ref: '#/components/responses/AllocationConflict'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/explain:
+    get:
+      operationId: explain
+      tags: [allocations]
+      summary: Explain the state of an address or subscriber
+      description: >-
+        Reports why an address is in its current state, or which addresses a subscriber can reclaim. With
+        `subscriber_id` and `pool_id`, the leader performs a dry run of an allocation.
+      parameters:
+        - $ref: '#/components/parameters/SubscriberQuery'
+        - name: ip
+          in: query
+          schema: {type: string}
+          description: Address to explain. In a dry run, the requested address.
+        - $ref: '#/components/parameters/Space'
+        - name: pool_id
+          in: query
+          schema: {type: string}
+          description: With `subscriber_id`, the pool or pool group for a dry run.
+        - {name: mac, in: query, schema: {type: string}, description: MAC address for the dry run.}
+        - {name: duid, in: query, schema: {type: string}, description: 'DUID for the dry run, in hexadecimal.'}
+        - {name: iaid, in: query, schema: {type: integer}, description: Identity association id for the dry run.}
+        - name: prefix
+          in: query
+          schema: {type: integer}
+          description: In a dry run on a pool group, prefer pools with this prefix length.
+      responses:
+        '200':
+          description: The addresses, their states and any dry-run results.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ExplainResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '503':
+          $ref: '#/components/responses/Error'
+          description: >-
+            The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, OWNER_UNREACHABLE).
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/gateways/{gateway}/release:
+    post:
+      operationId: releaseGateway
+      tags: [allocations]
+      summary: Release all allocations made through a BNG
+      parameters:
+        - name: gateway
+          in: path
+          required: true
+          schema: {type: string}
+          description: BNG id. Encode `/` as `%2F`; colons need no encoding.
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: false
+        content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseGatewayBody'}}}
+      responses:
+        '200':
+          description: The number of released allocations, in total and per pool.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseGatewayResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/history/{ip}:
+    get:
+      operationId: whoHad
+      tags: [allocations]
+      summary: Get the allocation and reservation history of an address
+      parameters:
+        - $ref: '#/components/parameters/Ip'
+        - name: at
+          in: query
+          schema: {type: string, format: date-time}
+          description: Return the entries that cover this instant.
+        - {name: from, in: query, schema: {type: string, format: date-time}, description: Start of the time range.}
+        - name: to
+          in: query
+          schema: {type: string, format: date-time}
+          description: End of the time range, exclusive.
+        - $ref: '#/components/parameters/Space'
+        - {name: format, in: query, schema: {type: string, enum: [json, csv]}, description: Response format.}
+        - name: reservations
+          in: query
+          schema: {type: boolean}
+          description: With `format=csv`, list reservations instead of allocations.
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: Allocations and reservations in separate lists, each ordered by start time. CSV has a header row.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/WhoHad'}}
+            text/csv: {schema: {type: string}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/offers:
+    post:
+      operationId: offer
+      tags: [allocations]
+      summary: Offer an address
+      description: The offer expires unless it is confirmed.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/AllocateBodyV1'}}}
+      responses:
+        '200':
+          description: The subscriber's existing offer or allocation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
+        '201':
+          description: The address was offered.
+          content: {application/json: {schema: {$ref: '#/components/schemas/AllocationV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409': {$ref: '#/components/responses/AllocationRejected'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/pools/{id}/allocations:
+    get:
+      operationId: listAllocationsOfPool
+      tags: [allocations]
+      summary: List the allocations of a pool
+      description: An allocation must match every filter.
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/GatewayFilter'
+        - $ref: '#/components/parameters/CircuitFilter'
+        - $ref: '#/components/parameters/Within'
+        - $ref: '#/components/parameters/PageSize'
+        - $ref: '#/components/parameters/PageToken'
+        - $ref: '#/components/parameters/ListFormat'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The matching allocations. A JSON page can be short even if another page follows.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/AllocationPage'}}
+            application/x-ndjson: {schema: {type: string}}
+            text/csv: {schema: {type: string}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/pools:
+    get:
+      operationId: listPools
+      tags: [pools]
+      summary: List pools
+      parameters:
+        - {name: space, in: query, schema: {type: string}, description: Return only pools in this address space.}
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The pools.
+          content: {application/json: {schema: {$ref: '#/components/schemas/PoolList'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    post:
+      operationId: createPool
+      tags: [pools]
+      summary: Create a pool
+      description: Repeating the request with the same body returns the existing pool.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/PoolBody'}}}
+      responses:
+        '200':
+          description: An identical pool already exists.
+          content: {application/json: {schema: {$ref: '#/components/schemas/PoolV1'}}}
+        '201':
+          description: The pool was created.
+          content: {application/json: {schema: {$ref: '#/components/schemas/PoolV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (POOL_EXISTS, POOL_OVERLAPS, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/pools/{id}:
+    get:
+      operationId: getPool
+      tags: [pools]
+      summary: Get a pool
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The pool.
+          content: {application/json: {schema: {$ref: '#/components/schemas/PoolV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '500': {$ref: '#/components/responses/LeaderReadFailed'}
+        '503': {$ref: '#/components/responses/LeaderReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    patch:
+      operationId: updatePool
+      tags: [pools]
+      summary: Update a pool
+      description: Only the fields in the body change.
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/PoolChange'}}}
+      responses:
+        '200':
+          description: The updated pool.
+          content: {application/json: {schema: {$ref: '#/components/schemas/PoolV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: >-
+            The request conflicts with the current state (ADDRESS_TAKEN, POOL_OVERLAPS, REQUEST_ID_REUSED,
+            ADDRESS_RESERVED, POOL_CHANGED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    delete:
+      operationId: deletePool
+      tags: [pools]
+      summary: Delete an unused pool
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/RetryAge'
+      responses:
+        '204':
+          description: The pool was deleted.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (POOL_IN_USE, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/pools/{id}/reservations:
+    get:
+      operationId: listReservations
+      tags: [pools]
+      summary: List the reservations of a pool
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The reservations.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ListReservationsResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    post:
+      operationId: reserve
+      tags: [pools]
+      summary: Reserve an address for a subscriber, DUID or MAC address
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/ReservationBody'}}}
+      responses:
+        '200':
+          description: The reservation already exists.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Reservation'}}}
+        '201':
+          description: The reservation was created.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Reservation'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: >-
+            The request conflicts with the current state (ADDRESS_TAKEN, NOT_ALLOCATABLE, POOL_SEALED,
+            REQUEST_ID_REUSED, ADDRESS_RESERVED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/pools/{id}/reservations/{ip}:
+    delete:
+      operationId: unreserve
+      tags: [pools]
+      summary: Delete a reservation
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/Ip'
+        - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/RetryAge'
+      responses:
+        '204':
+          description: The address is no longer reserved.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/groups:
+    get:
+      operationId: listGroups
+      tags: [groups]
+      summary: List pool groups
+      parameters:
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The pool groups in this node's replica, ordered by id.
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupList'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    post:
+      operationId: createGroup
+      tags: [groups]
+      summary: Create a pool group
+      description: When one pool of the group is full, Nexus allocates from the next.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/GroupBody'}}}
+      responses:
+        '200':
+          description: An identical pool group already exists.
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupV1'}}}
+        '201':
+          description: The pool group was created.
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: >-
+            The request conflicts with the current state (POOL_EXHAUSTED, POOL_EXISTS, POOL_SEALED, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/groups/{id}:
+    get:
+      operationId: getGroup
+      tags: [groups]
+      summary: Get a pool group
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The pool group.
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '500': {$ref: '#/components/responses/LeaderReadFailed'}
+        '503': {$ref: '#/components/responses/LeaderReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    put:
+      operationId: updateGroup
+      tags: [groups]
+      summary: Replace the pool list of an existing pool group
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/IfRevision'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/GroupChange'}}}
+      responses:
+        '200':
+          description: The updated pool group.
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    delete:
+      operationId: deleteGroup
+      tags: [groups]
+      summary: Delete a pool group
+      description: No ISP may refer to the group. Existing allocations are not affected.
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/RetryAge'
+      responses:
+        '204':
+          description: The pool group was deleted.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (POOL_IN_USE, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/isps:
+    get:
+      operationId: listIsps
+      tags: [isps]
+      summary: List ISP configurations
+      parameters:
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The configurations in this node's replica, ordered by id.
+          content: {application/json: {schema: {$ref: '#/components/schemas/IspList'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/isps/{id}:
+    get:
+      operationId: getIsp
+      tags: [isps]
+      summary: Get an ISP configuration
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The configuration.
+          content: {application/json: {schema: {$ref: '#/components/schemas/FoundIsp'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/RecordNotFound'}
+        '500': {$ref: '#/components/responses/LeaderReadFailed'}
+        '503': {$ref: '#/components/responses/LeaderReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    put:
+      operationId: putIsp
+      tags: [isps]
+      summary: Create or replace an ISP configuration
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/IfRevision'
+        - $ref: '#/components/parameters/IfNoneMatch'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/IspBody'}}}
+      responses:
+        '200':
+          description: The configuration was replaced.
+          content: {application/json: {schema: {$ref: '#/components/schemas/IspV1'}}}
+        '201':
+          description: The configuration was created.
+          content: {application/json: {schema: {$ref: '#/components/schemas/IspV1'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: >-
+            The request conflicts with the current state (POOL_EXHAUSTED, POOL_SEALED, REQUEST_ID_REUSED, REALM_TAKEN).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    delete:
+      operationId: deleteIsp
+      tags: [isps]
+      summary: Delete an ISP configuration
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/IfRevision'
+        - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/RetryAge'
+      responses:
+        '204':
+          description: The configuration was deleted or did not exist.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/conflicts:
+    get:
+      operationId: listConflicts
+      tags: [records]
+      summary: List record writes that lost to a concurrent write
+      parameters:
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: The conflicts, newest first.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ConflictList'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+
+  /api/v1/devices:
+    get:
+      operationId: listDeviceRecord
+      tags: [records]
+      summary: List device records
+      parameters:
+        - $ref: '#/components/parameters/IdPrefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: The records, ordered by id.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DeviceRecordList'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+
+  /api/v1/devices/{id}:
+    get:
+      operationId: getDeviceRecord
+      tags: [records]
+      summary: Get a device record
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/AtLeast'
+      responses:
+        '200':
+          description: The record in this node's replica. The ETag header carries its version.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DeviceRecord'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/RecordNotFound'}
+        '503':
+          $ref: '#/components/responses/Error'
+          description: The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, STALE_READ).
+    put:
+      operationId: putDeviceRecord
+      tags: [records]
+      summary: Create or replace a device record
+      description: Any node accepts the write, even without a quorum.
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/IfVersion'
+        - $ref: '#/components/parameters/IfNoneMatch'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/DeviceRecordBody'}}}
+      responses:
+        '200':
+          description: The record was replaced.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DeviceRecord'}}}
+        '201':
+          description: The record was created.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DeviceRecord'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    delete:
+      operationId: deleteDeviceRecord
+      tags: [records]
+      summary: Delete a device record
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/IfVersion'
+      responses:
+        '204':
+          description: The record was deleted. The ETag header carries the version of the deletion.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/RecordNotFound'}
+        '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/sessions:
+    get:
+      operationId: listSessionRecord
+      tags: [records]
+      summary: List session records
+      parameters:
+        - $ref: '#/components/parameters/IdPrefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: The records, ordered by id.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SessionRecordList'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+
+  /api/v1/subscribers:
+    get:
+      operationId: listSubscriberRecord
+      tags: [records]
+      summary: List subscriber records
+      parameters:
+        - $ref: '#/components/parameters/IdPrefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: The records, ordered by id.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SubscriberRecordList'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+
+  /api/v1/subscribers/{id}:
+    get:
+      operationId: getSubscriberRecord
+      tags: [records]
+      summary: Get a subscriber record
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/AtLeast'
+      responses:
+        '200':
+          description: The record in this node's replica. The ETag header carries its version.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SubscriberRecord'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/RecordNotFound'}
+        '503':
+          $ref: '#/components/responses/Error'
+          description: The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, STALE_READ).
+    put:
+      operationId: putSubscriberRecord
+      tags: [records]
+      summary: Create or replace a subscriber record
+      description: Any node accepts the write, even without a quorum.
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/IfVersion'
+        - $ref: '#/components/parameters/IfNoneMatch'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/SubscriberRecordBody'}}}
+      responses:
+        '200':
+          description: The record was replaced.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SubscriberRecord'}}}
+        '201':
+          description: The record was created.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SubscriberRecord'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    delete:
+      operationId: deleteSubscriberRecord
+      tags: [records]
+      summary: Delete a subscriber record
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/IfVersion'
+      responses:
+        '204':
+          description: The record was deleted. The ETag header carries the version of the deletion.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/RecordNotFound'}
+        '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/subscribers/{id}/session:
+    get:
+      operationId: getSessionRecord
+      tags: [records]
+      summary: Get a session record
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/AtLeast'
+      responses:
+        '200':
+          description: The record in this node's replica. The ETag header carries its version.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SessionRecord'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/RecordNotFound'}
+        '503':
+          $ref: '#/components/responses/Error'
+          description: The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, STALE_READ).
+    put:
+      operationId: putSessionRecord
+      tags: [records]
+      summary: Create or replace a session record
+      description: Any node accepts the write, even without a quorum.
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/IfVersion'
+        - $ref: '#/components/parameters/IfNoneMatch'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/SessionRecordBody'}}}
+      responses:
+        '200':
+          description: The record was replaced.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SessionRecord'}}}
+        '201':
+          description: The record was created.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SessionRecord'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+    delete:
+      operationId: deleteSessionRecord
+      tags: [records]
+      summary: Delete a session record
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/IfVersion'
+      responses:
+        '204':
+          description: The record was deleted. The ETag header carries the version of the deletion.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/RecordNotFound'}
+        '412': {$ref: '#/components/responses/PreconditionFailed'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/radius/access:
+    post:
+      operationId: radiusAccess
+      tags: [radius]
+      summary: Allocate addresses for an Access-Accept
+      parameters:
+        - $ref: '#/components/parameters/RadiusSubscriber'
+        - $ref: '#/components/parameters/RadiusGateway'
+        - $ref: '#/components/parameters/RadiusSource'
+        - name: pool_id
+          in: query
+          schema: {type: string}
+          description: Comma-separated pools and pool groups. Defaults to those of the realm's ISP.
+        - name: space
+          in: query
+          schema: {type: string}
+          description: Address space of static addresses. Defaults to that of the pools.
+        - name: unmanaged
+          in: query
+          schema: {type: string, enum: [accept, reject]}
+          description: Result for a user without pools. Defaults to `reject`.
+        - name: class
+          in: query
+          schema: {type: boolean}
+          description: Add a Class attribute to the reply. Defaults to true.
+        - name: second_line
+          in: query
+          schema: {type: string, enum: [allow, reject]}
+          description: Overrides the ISP's `second_line` policy.
+        - name: partial_login
+          in: query
+          schema: {type: string, enum: [reject, admit]}
+          description: Overrides the ISP's `partial_login` policy.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: {}
+              description: RADIUS attributes by name. Each is a value or an object with a `value` list.
+      responses:
+        '200':
+          description: The reply attributes.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties:
+                  type: object
+                  required: [value, op, do_xlat]
+                  properties:
+                    value: {type: array, items: {type: string}}
+                    op: {type: string, enum: [':=', '+=']}
+                    do_xlat: {type: boolean}
+        '204':
+          description: The user has no pools and `unmanaged=accept` is set, so Nexus adds no attributes.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409': {$ref: '#/components/responses/AllocationRejected'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/radius/accounting:
+    post:
+      operationId: radiusAccounting
+      tags: [radius]
+      summary: Process an Accounting-Request
+      description: Nexus keeps or releases the addresses according to Acct-Status-Type.
+      parameters:
+        - $ref: '#/components/parameters/RadiusSubscriber'
+        - $ref: '#/components/parameters/RadiusGateway'
+        - $ref: '#/components/parameters/RadiusSource'
+        - name: space
+          in: query
+          schema: {type: string}
+          description: Address space of the packet's addresses. Defaults to `default`.
+        - name: received_at
+          in: query
+          schema: {type: integer}
+          description: Time at which the RADIUS server received the packet, in Unix seconds. Defaults to now.
+        - name: event_at
+          in: query
+          schema: {type: integer}
+          description: Event-Timestamp in Unix seconds. Defaults to the attribute in the body.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: {}
+              description: RADIUS attributes by name. Each is a value or an object with a `value` list.
+      responses:
+        '204':
+          description: The request was processed.
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409': {$ref: '#/components/responses/AllocationRejected'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /allocate:
+    post:
+      operationId: shortAllocate
+      tags: [short routes]
+      summary: Allocate an address
+      description: Equivalent to the gRPC call AllocationService.Allocate.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/AllocateBody'}}}
+      responses:
+        '200':
+          description: The new or existing allocation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/AllocateResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409': {$ref: '#/components/responses/AllocationRejected'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /confirm:
+    post:
+      operationId: shortConfirm
+      tags: [short routes]
+      summary: Confirm an offer
+      description: Equivalent to the gRPC call AllocationService.Confirm.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/ConfirmBody'}}}
+      responses:
+        '200':
+          description: The confirmed allocation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/RenewResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '409': {$ref: '#/components/responses/AllocationConflict'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /decline:
+    post:
+      operationId: shortDecline
+      tags: [short routes]
+      summary: Decline an address that is in use elsewhere
+      description: Equivalent to the gRPC call AllocationService.Decline.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/EndBody'}}}
+      responses:
+        '200':
+          description: The declined allocations.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '409': {$ref: '#/components/responses/AllocationConflict'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /lookup:
+    get:
+      operationId: shortLookup
+      tags: [short routes]
+      summary: Look up allocations by subscriber or address
+      description: Equivalent to the lookups of the gRPC LookupService.
+      parameters:
+        - $ref: '#/components/parameters/SubscriberQuery'
+        - name: ip
+          in: query
+          schema: {type: string}
+          description: Address to look up. Set either `subscriber_id` or `ip`.
+        - $ref: '#/components/parameters/PoolFilter'
+        - $ref: '#/components/parameters/Space'
+        - $ref: '#/components/parameters/Token'
+        - $ref: '#/components/parameters/MaxStaleness'
+        - $ref: '#/components/parameters/FromLeader'
+        - $ref: '#/components/parameters/TokenHeader'
+      responses:
+        '200':
+          description: The result. `found` is false if nothing matches.
+          content: {application/json: {schema: {$ref: '#/components/schemas/LookupResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '500': {$ref: '#/components/responses/WriteLost'}
+        '503': {$ref: '#/components/responses/ReadUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /offer:
+    post:
+      operationId: shortOffer
+      tags: [short routes]
+      summary: Offer an address
+      description: Equivalent to the gRPC call AllocationService.Offer.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/AllocateBody'}}}
+      responses:
+        '200':
+          description: The new offer, or the existing offer or allocation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/AllocateResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409': {$ref: '#/components/responses/AllocationRejected'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /release:
+    post:
+      operationId: shortRelease
+      tags: [short routes]
+      summary: Release an allocation
+      description: Equivalent to the gRPC call AllocationService.Release.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/EndBody'}}}
+      responses:
+        '200':
+          description: The released allocations.
+          content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '409': {$ref: '#/components/responses/AllocationConflict'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /renew:
+    post:
+      operationId: shortRenew
+      tags: [short routes]
+      summary: Renew a lease
+      description: Equivalent to the gRPC call AllocationService.Renew.
+      parameters:
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/RenewBody'}}}
+      responses:
+        '200':
+          description: The renewed allocation.
+          content: {application/json: {schema: {$ref: '#/components/schemas/RenewResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404': {$ref: '#/components/responses/AllocationNotFound'}
+        '409': {$ref: '#/components/responses/AllocationConflict'}
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
+  /api/v1/activity:
+    get:
+      operationId: activity
+      tags: [operations]
+      summary: Get allocation activity for the last 15 minutes
+      responses:
+        '200':
+          description: Cluster-wide allocation rates and this node's request rates and latencies, oldest slot first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [slot_seconds, begun_per_second, answered_per_second, answer_p50_ms, answer_p99_ms, pools]
+                properties:
+                  slot_seconds: {type: integer}
+                  begun_per_second: {type: array, items: {type: number}}
+                  answered_per_second: {type: array, items: {type: number}}
+                  answer_p50_ms: {type: array, items: {type: number}}
+                  answer_p99_ms: {type: array, items: {type: number}}
+                  pools:
+                    type: array
+                    items:
+                      type: object
+                      required: [id, begun_per_second]
+                      properties:
+                        id: {type: string}
+                        begun_per_second: {type: number}
+
+  /api/v1/keys:
+    get:
+      operationId: keys
+      tags: [operations]
+      summary: Read a key or list the keys under a prefix
+      parameters:
+        - {name: key, in: query, schema: {type: string}, description: Key to read. Set either `key` or `prefix`.}
+        - name: prefix
+          in: query
+          schema: {type: string}
+          description: List the keys under this path. Set either `key` or `prefix`.
+        - $ref: '#/components/parameters/PageSize'
+        - $ref: '#/components/parameters/PageToken'
+      responses:
+        '200':
+          description: The value or the entries.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Keys'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '404':
+          description: This node's replica does not contain the key.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Keys'}}}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+
+  /api/v1/nodes:
+    get:
+      operationId: listNodes
+      tags: [operations]
+      summary: List nodes
+      responses:
+        '200':
+          description: The cluster members.
+          content: {application/json: {schema: {$ref: '#/components/schemas/NodeList'}}}
+
+  /api/v1/verify:
+    post:
+      operationId: startVerify
+      tags: [operations]
+      summary: Start a verification
+      description: Audits and compares all replicas on all nodes, like `nexus verify`.
+      requestBody:
+        required: false
+        content: {application/json: {schema: {$ref: '#/components/schemas/VerifyBody'}}}
+      responses:
+        '202':
+          description: The verification runs in the background. Poll this node with GET for the result.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Verification'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '503': {$ref: '#/components/responses/NodeUnavailable'}
+    get:
+      operationId: verification
+      tags: [operations]
+      summary: Get the latest verification started on this node
+      responses:
+        '200':
+          description: The progress or the final report.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Verification'}}}
+
+  /api/v1/watch:
+    get:
+      operationId: watch
+      tags: [operations]
+      summary: Stream changes as server-sent events
+      description: A client can resume the stream on any node.
+      parameters:
+        - name: pool
+          in: query
+          schema: {type: string}
+          description: Watch the allocations and configuration of a pool. Repeatable.
+        - name: subscriber
+          in: query
+          schema: {type: string}
+          description: Watch the allocations of a subscriber. Repeatable.
+        - {name: prefix, in: query, schema: {type: string}, description: Watch a path of the key space. Repeatable.}
+        - {name: since, in: query, schema: {type: string}, description: Resume after this token.}
+        - {name: snapshot, in: query, schema: {type: boolean}, description: Set to false to skip the initial snapshot.}
+        - name: Last-Event-ID
+          in: header
+          schema: {type: string}
+          description: Alternative to `since`. Browsers send it when they reconnect.
+      responses:
+        '200':
+          description: A stream of entry, snapshot-end, put, delete, threshold, resync and end events.
+          content: {text/event-stream: {schema: {type: string}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '503':
+          $ref: '#/components/responses/Error'
+          description: The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING, NODE_STOPPING).
+
+  /cluster/status:
+    get:
+      operationId: clusterStatus
+      tags: [operations]
+      summary: Get this node's view of the cluster
+      responses:
+        '200':
+          description: The status of the nodes and segments.
+          content: {application/json: {schema: {$ref: '#/components/schemas/StatusResponse'}}}
+
+  /hashring:
+    get:
+      operationId: hashring
+      tags: [operations]
+      summary: Get the segment placement
+      responses:
+        '200':
+          description: The hash ring.
+          content: {application/json: {schema: {$ref: '#/components/schemas/HashringResponse'}}}
+
+  /health:
+    get:
+      operationId: health
+      tags: [operations]
+      summary: Check liveness
+      description: Reports whether the process serves lookups. The result does not depend on a quorum.
+      responses:
+        '200':
+          description: The node serves lookups.
+          content: {text/plain: {schema: {type: string}}}
+        '503':
+          description: The node is starting.
+          content: {text/plain: {schema: {type: string}}}
+
+  /metrics:
+    get:
+      operationId: metrics
+      tags: [operations]
+      summary: Get Prometheus metrics
+      responses:
+        '200':
+          description: Metrics in the Prometheus text format 0.0.4.
+          content: {text/plain: {schema: {type: string}}}
+
+  /openapi.json:
+    get:
+      operationId: openapi
+      tags: [operations]
+      summary: Get this document
+      responses:
+        '200':
+          description: The OpenAPI 3.1 document.
+          content: {application/json: {schema: {}}}
+
+  /ready:
+    get:
+      operationId: ready
+      tags: [operations]
+      summary: Check readiness
+      description: Reports whether the node serves all requests.
+      responses:
+        '200':
+          description: The node is ready.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}
+        '503':
+          description: The node is not ready. The body lists the reasons.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}
+
+components:
+  parameters:
+    After:
+      name: after
+      in: query
+      schema: {type: string}
+      description: Return only ids that sort after this one.
+    AtLeast:
+      name: at_least
+      in: query
+      schema: {type: string}
+      description: Version from a write. The response reflects at least that write.
+    CircuitFilter:
+      name: circuit_id
+      in: query
+      schema: {type: string}
+      description: Return only allocations made on this circuit.
+    FromLeader:
+      name: owner
+      in: query
+      schema: {type: boolean}
+      description: Read from the segment leaders instead of the local replica.
+    GatewayFilter:
+      name: gateway_id
+      in: query
+      schema: {type: string}
+      description: Return only allocations made through this BNG.
+    Id:
+      name: id
+      in: path
+      required: true
+      schema: {type: string}
+      description: Identifier. Encode `/` as `%2F`; colons need no encoding.
+    IdPrefix:
+      name: prefix
+      in: query
+      schema: {type: string}
+      description: Return only ids with this prefix.
+    IfNoneMatch:
+      name: If-None-Match
+      in: header
+      schema: {type: string}
+      description: Set to `*` to write only if the resource does not exist.
+    IfRevision:
+      name: If-Match
+      in: header
+      schema: {type: string}
+      description: Apply the change only if the revision still has this value.
+    IfVersion:
+      name: If-Match
+      in: header
+      schema: {type: string}
+      description: Apply the change only if the record still has this version.
+    Ip:
+      name: ip
+      in: path
+      required: true
+      schema: {type: string}
+      description: Address or prefix. Encode `/` as `%2F`; colons need no encoding.
+    Limit:
+      name: limit
+      in: query
+      schema: {type: integer}
+      description: Maximum number of results.
+    ListFormat:
+      name: format
+      in: query
+      schema: {type: string, enum: [json, jsonl, csv]}
+      description: >-
+        `jsonl` and `csv` stream all matches, one per line, and CSV starts with a header row. If the stream fails, the
+        last line reports `error` and the reason. Defaults to the Accept header.
+    MaxStaleness:
+      name: max_staleness_ms
+      in: query
+      schema: {type: integer}
+      description: Fail if the data may be older than this many milliseconds.
+    PageSize:
+      name: page_size
+      in: query
+      schema: {type: integer}
+      description: Page size from 1 to 1000. Defaults to 100.
+    PageToken:
+      name: page_token
+      in: query
+      schema: {type: string}
+      description: The `next_page_token` of the previous page. Send the same filters with it.
+    PoolFilter:
+      name: pool_id
+      in: query
+      schema: {type: string}
+      description: Restrict the request to this pool.
+    RadiusGateway:
+      name: gateway_id
+      in: query
+      schema: {type: string}
+      description: BNG id. Defaults to NAS-Identifier, then to the NAS address.
+    RadiusSource:
+      name: source
+      in: query
+      schema: {type: string}
+      description: Source address of the RADIUS packet.
+    RadiusSubscriber:
+      name: subscriber_id
+      in: query
+      schema: {type: string}
+      description: Subscriber id. Defaults to User-Name.
+    RequestId:
+      name: request_id
+      in: query
+      schema: {type: string}
+      description: Idempotency key of up to 64 bytes. A retry with the same key has no further effect.
+    RetryAge:
+      name: X-Nexus-Retry-Age-Ms
+      in: header
+      schema: {type: string}
+      description: On a retry, the milliseconds since the first attempt was sent.
+    Space:
+      name: space
+      in: query
+      schema: {type: string}
+      description: Address space.
+    Subscriber:
+      name: subscriber
+      in: path
+      required: true
+      schema: {type: string}
+      description: Subscriber id. Encode `/` as `%2F`; colons need no encoding.
+    SubscriberQuery:
+      name: subscriber_id
+      in: query
+      schema: {type: string}
+      description: Subscriber to look up. Set either `subscriber_id` or `ip`.
+    Token:
+      name: token
+      in: query
+      schema: {type: string}
+      description: Consistency token from a write. The response reflects at least that write.
+    TokenHeader:
+      name: X-Nexus-Token
+      in: header
+      schema: {type: string}
+      description: Alternative to the `token` parameter.
+    Within:
+      name: within
+      in: query
+      schema: {type: string}
+      description: Return only leases that expire within this duration, such as `90s`, `30m`, `12h` or `7d`.
+
+  responses:
+    AllocationConflict:
+      description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED, GENERATION_CHANGED).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    AllocationNotFound:
+      description: The pool or allocation does not exist (NO_SUCH_POOL, NO_SUCH_ALLOCATION).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    AllocationRejected:
+      description: >-
+        Nexus cannot allocate the address (POOL_EXHAUSTED, ADDRESS_TAKEN, NOT_ALLOCATABLE, POOL_SEALED,
+        REQUEST_ID_REUSED, SUBSCRIBER_LIMIT, ADDRESS_HELD, ADDRESS_QUARANTINED, ADDRESS_DECLINED, ADDRESS_RESERVED,
+        POOL_DRAINING).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    Error:
+      description: The request failed.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    InternalError:
+      description: An internal consistency check failed (INVARIANT_BROKEN).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    InvalidRequest:
+      description: The request is invalid (INVALID_FIELD).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    LeaderReadFailed:
+      description: The token's write may have been lost, or an internal check failed (WRITE_LOST, INVARIANT_BROKEN).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    LeaderReadUnavailable:
+      description: >-
+        The read is not possible now; retry later (NO_LEADER, OVERLOADED, NODE_STARTING, OWNER_UNREACHABLE, STALE_READ,
+        NODE_STOPPING, SEGMENT_RECOVERING).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    NodeUnavailable:
+      description: The node cannot serve the request now; retry later (OVERLOADED, NODE_STARTING).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    PoolNotFound:
+      description: The pool or pool group does not exist (NO_SUCH_POOL).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    PreconditionFailed:
+      description: The If-Match or If-None-Match condition failed (VERSION_MISMATCH).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    ReadUnavailable:
+      description: The read is not possible now; retry later (OVERLOADED, NODE_STARTING, OWNER_UNREACHABLE, STALE_READ).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    RecordNotFound:
+      description: The record does not exist (NO_SUCH_RECORD).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    RetryExpired:
+      description: The retry is too old to be deduplicated (RETRY_EXPIRED).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    Timeout:
+      description: The request timed out, and a write may have taken effect (OUTCOME_UNKNOWN).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    TooLarge:
+      description: The request body is too large (MESSAGE_TOO_LARGE).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    WriteLost:
+      description: The write behind the consistency token may have been lost (WRITE_LOST).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+    WriteUnavailable:
+      description: >-
+        The write is not possible now; retry later (NO_LEADER, OVERLOADED, NODE_STARTING, OWNER_UNREACHABLE,
+        NODE_STOPPING, SEGMENT_RECOVERING).
+      content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
+
+  schemas:
+    AllocateBody:
+      type: object
+      required: [subscriber_id, pool_id]
+      properties:
+        subscriber_id: {type: string}
+        pool_id: {type: string}
+        ip: {type: string, description: Request exactly this address.}
+        duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
+        iaid: {type: integer}
+        ttl_seconds: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
+        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+        gateway_id: {type: string, description: BNG id.}
+        circuit_id: {type: string, description: Circuit id.}
+        mac: {type: string, description: MAC address in any common notation.}
+        prefix_length: {type: integer, description: 'In a pool group, prefer pools with this prefix length.'}
+
+    AllocateBodyV1:
+      type: object
+      required: [subscriber_id, pool_id]
+      properties:
+        subscriber_id: {type: string}
+        pool_id: {type: string}
+        ip: {type: string, description: Request exactly this address.}
+        duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
+        iaid: {type: integer}
+        ttl: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
+        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+        gateway_id: {type: string, description: BNG id.}
+        circuit_id: {type: string, description: Circuit id.}
+        mac: {type: string, description: MAC address in any common notation.}
+        prefix: {type: integer, description: 'In a pool group, prefer pools with this prefix length.'}
+
+    AllocateResponse:
+      type: object
+      required: [ip, prefix_length, expires_at, allocation, created, token]
+      properties:
+        ip: {type: string}
+        prefix_length: {type: integer}
+        expires_at: {type: integer}
+        allocation: {$ref: '#/components/schemas/Allocation'}
+        created: {type: boolean}
+        token: {type: string}
+
+    Allocation:
+      type: object
+      required: [pool_id, subscriber_id, ip, prefix_length, alloc_type, mac, duid, iaid, allocated_at, expires_at,
+        last_renewed, gateway, dns, space, generation, state, gateway_id, circuit_id, stored_subscriber_id]
+      properties:
+        pool_id: {type: string}
+        subscriber_id: {type: string}
+        ip: {type: string}
+        prefix_length: {type: integer}
+        alloc_type:
+          type: string
+          enum: [ALLOC_TYPE_UNSPECIFIED, ALLOC_TYPE_SESSION, ALLOC_TYPE_STICKY, ALLOC_TYPE_PERMANENT]
+        mac: {type: string}
+        duid: {type: string}
+        iaid: {type: integer}
+        allocated_at: {type: integer}
+        expires_at: {type: integer}
+        last_renewed: {type: integer}
+        gateway: {type: string}
+        dns: {type: array, items: {type: string}}
+        space: {type: string}
+        generation: {type: integer}
+        state: {type: string}
+        gateway_id: {type: string}
+        circuit_id: {type: string}
+        stored_subscriber_id: {type: string}
+
+    AllocationList:
+      type: object
+      required: [allocations, count]
+      properties:
+        allocations: {type: array, items: {$ref: '#/components/schemas/AllocationV1'}}
+        count: {type: integer}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    AllocationPage:
+      type: object
+      required: [allocations, count, as_of, answered_by]
+      properties:
+        allocations: {type: array, items: {$ref: '#/components/schemas/AllocationV1'}}
+        count: {type: integer}
+        next_page_token: {type: string, description: Absent on the last page.}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        answered_by: {type: string, description: Id of the responding node.}
+
+    AllocationV1:
+      type: object
+      required: [pool_id, subscriber_id, ip, prefix, timestamp, alloc_type, epoch, space]
+      properties:
+        pool_id: {type: string}
+        subscriber_id: {type: string, description: 'Spelled as in the request, if the request named a subscriber.'}
+        stored_subscriber_id: {type: string, description: 'The stored spelling, if it differs from the request.'}
+        ip: {type: string, description: Address without a prefix length.}
+        prefix: {type: integer, description: 'Prefix length, 32 for an IPv4 address.'}
+        timestamp: {type: string, format: date-time}
+        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        epoch: {type: integer, description: Allocation generation.}
+        node_id: {type: string, description: Current leader of the pool's segment.}
+        state: {type: string, enum: [offered]}
+        ttl: {type: integer, description: Lease time in seconds.}
+        expires_at: {type: string, format: date-time}
+        last_renewed: {type: string, format: date-time}
+        mac: {type: string}
+        duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
+        iaid: {type: integer}
+        gateway_id: {type: string}
+        circuit_id: {type: string}
+        space: {type: string}
+        gateway: {type: string}
+        dns: {type: array, items: {type: string}}
+
+    AsOf:
+      type: object
+      required: [segment, incarnation, seq, staleness_ms, role, records]
+      properties:
+        segment: {type: integer}
+        incarnation: {type: integer}
+        seq: {type: integer}
+        staleness_ms: {type: integer}
+        role: {type: string}
+        records: {type: string}
+
+    ConfirmBody:
+      type: object
+      required: [subscriber_id, pool_id]
+      properties:
+        subscriber_id: {type: string}
+        pool_id: {type: string}
+        ip: {type: string, description: Request exactly this address.}
+        duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
+        iaid: {type: integer}
+        ttl_seconds: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
+        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+        gateway_id: {type: string, description: BNG id.}
+        circuit_id: {type: string, description: Circuit id.}
+
+    ConfirmBodyV1:
+      type: object
+      required: [pool_id]
+      properties:
+        pool_id: {type: string}
+        ip: {type: string, description: Request exactly this address.}
+        duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
+        iaid: {type: integer}
+        ttl: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
+        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+        gateway_id: {type: string, description: BNG id.}
+        circuit_id: {type: string, description: Circuit id.}
+
+    ConflictList:
+      type: object
+      required: [conflicts, count]
+      properties:
+        conflicts: {type: array, items: {$ref: '#/components/schemas/RecordConflict'}}
+        count: {type: integer}
+
+    CopyComparison:
+      type: object
+      required: [segment, incarnation, seq, equal, copies]
+      properties:
+        segment: {type: integer}
+        incarnation: {type: integer}
+        seq: {type: integer}
+        equal: {type: boolean}
+        copies: {type: array, items: {$ref: '#/components/schemas/CopyDigest'}}
+
+    CopyDigest:
+      type: object
+      required: [node_id, incarnation, seq, digest]
+      properties:
+        node_id: {type: string}
+        incarnation: {type: integer}
+        seq: {type: integer}
+        digest: {type: string}
+
+    DeviceRecord:
+      type: object
+      required: [id, version, node_id, updated_at]
+      properties:
+        id: {type: string}
+        serial: {type: string}
+        mac: {type: string}
+        model: {type: string}
+        site: {type: string}
+        firmware: {type: string}
+        state: {type: string}
+        subscriber_id: {type: string}
+        metadata: {type: object, additionalProperties: {type: string}}
+        version: {type: string, description: Value for the If-Match header.}
+        node_id: {type: string, description: The node that accepted the write.}
+        updated_at: {type: string, format: date-time}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    DeviceRecordBody:
+      type: object
+      properties:
+        serial: {type: string}
+        mac: {type: string}
+        model: {type: string}
+        site: {type: string}
+        firmware: {type: string}
+        state: {type: string}
+        subscriber_id: {type: string}
+        metadata: {type: object, additionalProperties: {type: string}}
+
+    DeviceRecordList:
+      type: object
+      required: [devices, count, more, as_of]
+      properties:
+        devices: {type: array, items: {$ref: '#/components/schemas/DeviceRecord'}}
+        count: {type: integer}
+        more: {type: boolean}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    EndBody:
+      type: object
+      required: [subscriber_id, pool_id]
+      properties:
+        subscriber_id: {type: string}
+        pool_id: {type: string}
+        ip: {type: string, description: Apply only to this address.}
+        duid: {type: string}
+        iaid: {type: integer}
+        generation: {type: integer, description: Apply only if the allocation still has this generation.}
+        gateway_id: {type: string, description: Do not apply if the allocation has moved to another BNG.}
+        request_id: {type: string}
+
+    EndBodyV1:
+      type: object
+      required: [pool_id]
+      properties:
+        pool_id: {type: string}
+        ip: {type: string, description: Apply only to this address.}
+        duid: {type: string}
+        iaid: {type: integer}
+        generation: {type: integer, description: Apply only if the allocation still has this generation.}
+        gateway_id: {type: string, description: Do not apply if the allocation has moved to another BNG.}
+        request_id: {type: string}
+
+    Error:
+      type: object
+      required: [error, reason]
+      properties:
+        error: {type: string, description: Human-readable cause and remedy.}
+        reason:
+          type: string
+          enum: [INVALID_FIELD, MESSAGE_TOO_LARGE, NO_SUCH_POOL, NO_SUCH_ALLOCATION, POOL_EXHAUSTED, ADDRESS_TAKEN,
+            NOT_ALLOCATABLE, POOL_EXISTS, POOL_OVERLAPS, POOL_IN_USE, POOL_SEALED, REQUEST_ID_REUSED, NO_SUCH_RECORD,
+            VERSION_MISMATCH, SUBSCRIBER_LIMIT, ADDRESS_HELD, ADDRESS_QUARANTINED, ADDRESS_DECLINED, ADDRESS_RESERVED,
+            POOL_DRAINING, GENERATION_CHANGED, POOL_CHANGED, MEMBERSHIP_REFUSED, NO_LEADER, OVERLOADED, NODE_STARTING,
+            OWNER_UNREACHABLE, STALE_READ, OUTCOME_UNKNOWN, WRITE_LOST, UNIMPLEMENTED, NODE_STOPPING,
+            SEGMENT_RECOVERING, REALM_TAKEN, INVARIANT_BROKEN, UPGRADE_REQUIRED, RETRY_EXPIRED, NO_SUCH_ROUTE,
+            METHOD_NOT_ALLOWED, BAD_REQUEST]
+        field: {type: string, description: The invalid request field.}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    ExplainResponse:
+      type: object
+      required: [units, answered_by, outlooks, as_of]
+      properties:
+        units: {type: array, items: {$ref: '#/components/schemas/UnitView'}}
+        answered_by: {type: string}
+        outlooks: {type: array, items: {$ref: '#/components/schemas/Outlook'}}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+
+    FoundAllocation:
+      type: object
+      required: [pool_id, subscriber_id, ip, prefix, timestamp, alloc_type, epoch, space]
+      properties:
+        pool_id: {type: string}
+        subscriber_id: {type: string, description: 'Spelled as in the request, if the request named a subscriber.'}
+        stored_subscriber_id: {type: string, description: 'The stored spelling, if it differs from the request.'}
+        ip: {type: string, description: Address without a prefix length.}
+        prefix: {type: integer, description: 'Prefix length, 32 for an IPv4 address.'}
+        timestamp: {type: string, format: date-time}
+        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        epoch: {type: integer, description: Allocation generation.}
+        node_id: {type: string, description: Current leader of the pool's segment.}
+        state: {type: string, enum: [offered]}
+        ttl: {type: integer, description: Lease time in seconds.}
+        expires_at: {type: string, format: date-time}
+        last_renewed: {type: string, format: date-time}
+        mac: {type: string}
+        duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
+        iaid: {type: integer}
+        gateway_id: {type: string}
+        circuit_id: {type: string}
+        space: {type: string}
+        gateway: {type: string}
+        dns: {type: array, items: {type: string}}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    FoundIsp:
+      type: object
+      required: [id, name, realm, pools, dns, radius_attributes, second_line, partial_login, revision, as_of]
+      properties:
+        id: {type: string}
+        name: {type: string, description: Display name.}
+        realm: {type: string, description: The part of a user name after `@`. Unique among ISPs.}
+        pools: {type: array, items: {type: string, description: Id of a pool or pool group.}}
+        dns: {type: array, items: {type: string}}
+        radius_attributes:
+          type: object
+          additionalProperties: {type: string}
+          description: RADIUS reply attributes by name.
+        second_line:
+          type: string
+          enum: [allow, reject]
+          description: Policy for a second line with the same user name. A write without it keeps the stored value.
+        partial_login:
+          type: string
+          enum: [reject, admit]
+          description: >-
+            Policy for a login that gets only some address families. A write without it keeps the stored value.
+        revision: {type: integer, description: Value for the If-Match header.}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    Freshness:
+      type: object
+      required: [staleness_ms, position]
+      properties:
+        staleness_ms: {type: integer, description: Upper bound on the age of the data.}
+        position: {type: string, description: Log positions that the response reflects.}
+
+    GroupBody:
+      type: object
+      required: [id, pools]
+      properties:
+        id: {type: string}
+        pools:
+          type: array
+          items: {type: string}
+          description: Up to 64 distinct pool ids in allocation order, all of one address space and family.
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+
+    GroupChange:
+      type: object
+      required: [pools]
+      properties:
+        pools:
+          type: array
+          items: {type: string}
+          description: Up to 64 distinct pool ids in allocation order, all of one address space and family.
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+
+    GroupList:
+      type: object
+      required: [groups, count, as_of]
+      properties:
+        groups: {type: array, items: {$ref: '#/components/schemas/GroupV1'}}
+        count: {type: integer}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    GroupV1:
+      type: object
+      required: [id, pools, revision, instance, home, space, size, allocated, utilization]
+      properties:
+        id: {type: string}
+        pools:
+          type: array
+          items: {type: string}
+          description: Up to 64 distinct pool ids in allocation order, all of one address space and family.
+        revision: {type: integer, description: 'Change counter, and the value for the If-Match header.'}
+        instance: {type: integer, description: Distinguishes this group from earlier groups with the same id.}
+        home: {type: integer, description: The segment that stores the bindings of subscribers to pools.}
+        space: {type: string}
+        size: {type: integer, description: "Total size of the pools, according to this node's replicas."}
+        allocated: {type: integer}
+        utilization: {type: number}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    HashringResponse:
+      type: object
+      required: [version, virtual_nodes, segment_count, segments]
+      properties:
+        version: {type: integer}
+        virtual_nodes: {type: integer}
+        segment_count: {type: integer}
+        segments: {type: array, items: {$ref: '#/components/schemas/RingSegment'}}
+
+    IspBody:
+      type: object
+      properties:
+        name: {type: string, description: Display name.}
+        realm: {type: string, description: The part of a user name after `@`. Unique among ISPs.}
+        pools: {type: array, items: {type: string, description: Id of a pool or pool group.}}
+        dns: {type: array, items: {type: string}}
+        radius_attributes:
+          type: object
+          additionalProperties: {type: string}
+          description: RADIUS reply attributes by name.
+        second_line:
+          type: string
+          enum: [allow, reject]
+          description: Policy for a second line with the same user name. A write without it keeps the stored value.
+        partial_login:
+          type: string
+          enum: [reject, admit]
+          description: >-
+            Policy for a login that gets only some address families. A write without it keeps the stored value.
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+
+    IspList:
+      type: object
+      required: [isps, count, as_of]
+      properties:
+        isps: {type: array, items: {$ref: '#/components/schemas/IspV1'}}
+        count: {type: integer}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    IspV1:
+      type: object
+      required: [id, name, realm, pools, dns, radius_attributes, second_line, partial_login, revision]
+      properties:
+        id: {type: string}
+        name: {type: string, description: Display name.}
+        realm: {type: string, description: The part of a user name after `@`. Unique among ISPs.}
+        pools: {type: array, items: {type: string, description: Id of a pool or pool group.}}
+        dns: {type: array, items: {type: string}}
+        radius_attributes:
+          type: object
+          additionalProperties: {type: string}
+          description: RADIUS reply attributes by name.
+        second_line:
+          type: string
+          enum: [allow, reject]
+          description: Policy for a second line with the same user name. A write without it keeps the stored value.
+        partial_login:
+          type: string
+          enum: [reject, admit]
+          description: >-
+            Policy for a login that gets only some address families. A write without it keeps the stored value.
+        revision: {type: integer, description: Value for the If-Match header.}
+
+    Keys:
+      type: object
+      required: [as_of, answered_by]
+      properties:
+        key: {type: string}
+        found: {type: boolean}
+        value: {}
+        entries:
+          type: array
+          items:
+            type: object
+            required: [key, directory]
+            properties:
+              key: {type: string}
+              directory: {type: boolean}
+              value: {}
+        next_page_token: {type: string}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        answered_by: {type: string}
+
+    ListReservationsResponse:
+      type: object
+      required: [reservations, as_of]
+      properties:
+        reservations: {type: array, items: {$ref: '#/components/schemas/Reservation'}}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+
+    LookupResponse:
+      type: object
+      required: [found, allocations, as_of, answered_by, staleness_ms]
+      properties:
+        found: {type: boolean}
+        allocations: {type: array, items: {$ref: '#/components/schemas/Allocation'}}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        answered_by: {type: string}
+        staleness_ms: {type: integer}
+
+    MoveStatus:
+      type: object
+      required: [id, segment, from, to, phase, began_at_ms]
+      properties:
+        id: {type: integer}
+        segment: {type: integer}
+        from: {type: string}
+        to: {type: string}
+        phase: {type: string}
+        began_at_ms: {type: integer}
+
+    NodeList:
+      type: object
+      required: [nodes, count]
+      properties:
+        nodes: {type: array, items: {$ref: '#/components/schemas/NodeStatus'}}
+        count: {type: integer}
+
+    NodeStatus:
+      type: object
+      required: [node_id, name, grpc_addr, http_addr, peer_addr, raft_addr, state, last_seen_ms, segments_led,
+        segments_hosted, standing]
+      properties:
+        node_id: {type: string}
+        name: {type: string}
+        grpc_addr: {type: string}
+        http_addr: {type: string}
+        peer_addr: {type: string}
+        raft_addr: {type: string}
+        state: {type: string}
+        last_seen_ms: {type: integer}
+        segments_led: {type: integer}
+        segments_hosted: {type: integer}
+        standing: {type: string}
+
+    NotCompared:
+      type: object
+      required: [node_id, node_name, segment, reason]
+      properties:
+        node_id: {type: string}
+        node_name: {type: string}
+        segment: {type: integer}
+        reason: {type: string}
+
+    Outlook:
+      type: object
+      required: [pool_id, granted, ip, prefix_length, prospect, reason, why, next]
+      properties:
+        pool_id: {type: string}
+        granted: {type: boolean}
+        ip: {type: string}
+        prefix_length: {type: integer}
+        prospect: {type: string}
+        reason: {type: string}
+        why: {type: string}
+        next: {type: string}
+
+    PoolBody:
+      type: object
+      required: [id]
+      properties:
+        id: {type: string}
+        cidr:
+          type: string
+          description: A CIDR or a `first-last` range. With `range`, the subnet. Required without `range`.
+        replicas:
+          type: integer
+          description: >-
+            0 or absent selects the cluster's replica count. With 1, the pool lives on one node and stays writable in
+            any partition, but acknowledged writes are on one disk only. The value cannot be changed.
+        node:
+          type: string
+          description: Name or id of the node for a single-replica pool. The cluster chooses if absent.
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+        prefix: {type: integer, description: Prefix length of each allocation. Required for IPv6.}
+        gateway: {type: string}
+        exclusions: {type: array, items: {type: string, description: 'An address, a prefix or a `first-last` range.'}}
+        dns: {type: array, items: {type: string}}
+        space: {type: string}
+        ttl: {type: integer, description: 'Lease time in seconds. With 0, leases do not expire.'}
+        metadata: {type: object, additionalProperties: {type: string}}
+        policy: {type: string, enum: [rotate, lowest, lru, random]}
+        hold_policy: {type: string, enum: [soft, strict]}
+        hold_seconds: {type: integer}
+        quarantine_seconds: {type: integer}
+        decline_seconds: {type: integer}
+        offer_seconds: {type: integer}
+        subscriber_limit: {type: integer}
+        history_seconds: {type: integer}
+        draining: {type: boolean}
+        range:
+          type: string
+          description: A `first-last` range. The pool contains exactly these addresses, and `cidr` is their subnet.
+        all_addresses:
+          type: boolean
+          description: Also allocate the network, broadcast and implied default gateway addresses.
+        radius_attribute:
+          type: string
+          description: >-
+            Framed-IP-Address, Framed-IPv6-Address, Framed-IPv6-Prefix or Delegated-IPv6-Prefix. The default depends on
+            the prefix length.
+        thresholds: {type: array, items: {type: integer, description: Utilization in percent.}}
+        threshold_hysteresis:
+          type: integer
+          description: Percentage points by which utilization must fall below a threshold to clear it.
+
+    PoolChange:
+      type: object
+      properties:
+        cidr: {type: string}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+        prefix: {type: integer, description: Prefix length of each allocation. Required for IPv6.}
+        gateway: {type: string}
+        exclusions: {type: array, items: {type: string, description: 'An address, a prefix or a `first-last` range.'}}
+        dns: {type: array, items: {type: string}}
+        space: {type: string}
+        ttl: {type: integer, description: 'Lease time in seconds. With 0, leases do not expire.'}
+        metadata: {type: object, additionalProperties: {type: string}}
+        policy: {type: string, enum: [rotate, lowest, lru, random]}
+        hold_policy: {type: string, enum: [soft, strict]}
+        hold_seconds: {type: integer}
+        quarantine_seconds: {type: integer}
+        decline_seconds: {type: integer}
+        offer_seconds: {type: integer}
+        subscriber_limit: {type: integer}
+        history_seconds: {type: integer}
+        draining: {type: boolean}
+        range:
+          type: string
+          description: A `first-last` range. The pool contains exactly these addresses, and `cidr` is their subnet.
+        all_addresses:
+          type: boolean
+          description: Also allocate the network, broadcast and implied default gateway addresses.
+        radius_attribute:
+          type: string
+          description: >-
+            Framed-IP-Address, Framed-IPv6-Address, Framed-IPv6-Prefix or Delegated-IPv6-Prefix. The default depends on
+            the prefix length.
+        thresholds: {type: array, items: {type: integer, description: Utilization in percent.}}
+        threshold_hysteresis:
+          type: integer
+          description: Percentage points by which utilization must fall below a threshold to clear it.
+
+    PoolList:
+      type: object
+      required: [pools, count, as_of]
+      properties:
+        pools: {type: array, items: {$ref: '#/components/schemas/PoolV1'}}
+        count: {type: integer}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    PoolRelease:
+      type: object
+      required: [pool_id, released, token]
+      properties:
+        pool_id: {type: string}
+        released: {type: integer}
+        token: {type: string}
+
+    PoolV1:
+      type: object
+      required: [id, cidr, prefix, space, policy, hold_policy, hold_seconds, quarantine_seconds, decline_seconds,
+        offer_seconds, subscriber_limit, history_seconds, draining, instance, segment, size, allocated, resting,
+        utilization, threshold_crossed, state, forecast]
+      properties:
+        id: {type: string}
+        cidr: {type: string}
+        prefix: {type: integer, description: Prefix length of each allocation.}
+        gateway: {type: string}
+        dns: {type: array, items: {type: string}}
+        exclusions: {type: array, items: {type: string, description: 'An address, a prefix or a `first-last` range.'}}
+        space: {type: string}
+        ttl: {type: integer, description: Lease time in seconds. Absent if leases do not expire.}
+        metadata: {type: object, additionalProperties: {type: string}}
+        replicas:
+          type: integer
+          description: "1 for a single-replica pool. Absent if the pool uses the cluster's replica count."
+        node: {type: string, description: Name of the node that hosts a single-replica pool.}
+        range:
+          type: string
+          description: A `first-last` range. The pool contains exactly these addresses, and `cidr` is their subnet.
+        all_addresses:
+          type: boolean
+          description: Also allocate the network, broadcast and implied default gateway addresses.
+        radius_attribute:
+          type: string
+          description: >-
+            Framed-IP-Address, Framed-IPv6-Address, Framed-IPv6-Prefix or Delegated-IPv6-Prefix. The default depends on
+            the prefix length.
+        policy: {type: string, enum: [rotate, lowest, lru, random]}
+        hold_policy: {type: string, enum: [soft, strict]}
+        hold_seconds: {type: integer}
+        quarantine_seconds: {type: integer}
+        decline_seconds: {type: integer}
+        offer_seconds: {type: integer}
+        subscriber_limit: {type: integer}
+        history_seconds: {type: integer}
+        draining: {type: boolean}
+        thresholds: {type: array, items: {type: integer, description: Utilization in percent.}}
+        threshold_hysteresis:
+          type: integer
+          description: Percentage points by which utilization must fall below a threshold to clear it.
+        instance: {type: integer}
+        segment: {type: integer}
+        node_id: {type: string, description: Current leader of the pool's segment.}
+        size: {type: integer}
+        allocated: {type: integer}
+        resting: {type: integer}
+        utilization: {type: number}
+        threshold_crossed: {type: integer, description: 'Highest crossed threshold in percent, or 0.'}
+        state: {type: string}
+        shrinking:
+          type: object
+          required: [cidr, allocated]
+          properties:
+            cidr: {type: string, description: 'The CIDR after shrinking. For a range pool, its subnet.'}
+            range: {type: string, description: The range after shrinking.}
+            allocated:
+              type: integer
+              description: Allocations outside the new bounds. Shrinking completes when they end.
+            last_ends_at: {type: string, format: date-time}
+            permanent: {type: boolean}
+        forecast:
+          type: object
+          required: [observed_seconds]
+          properties:
+            observed_seconds: {type: integer, description: Time for which this node has sampled the pool.}
+            net_per_hour_1h: {type: number}
+            net_per_hour_24h: {type: number}
+            full_in_seconds: {type: integer, description: Absent if usage is not growing or there are too few samples.}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    Readiness:
+      type: object
+      required: [ready, reasons, warnings]
+      properties:
+        ready: {type: boolean}
+        reasons: {type: array, items: {type: string, description: A reason why the node is not ready.}}
+        warnings: {type: array, items: {type: string, description: A warning for the operator.}}
+
+    RecordConflict:
+      type: object
+      required: [kind, id, detected_at_ms, kept, lost, lost_value]
+      properties:
+        kind: {type: string}
+        id: {type: string}
+        detected_at_ms: {type: integer}
+        kept: {$ref: '#/components/schemas/RecordVersion'}
+        lost: {$ref: '#/components/schemas/RecordVersion'}
+        lost_value: {type: string}
+
+    RecordVersion:
+      type: object
+      required: [version, node_id, updated_at_ms]
+      properties:
+        version: {type: string}
+        node_id: {type: string}
+        updated_at_ms: {type: integer}
+
+    ReleaseGatewayBody:
+      type: object
+      properties:
+        pool_id: {type: string, description: Restrict the request to this pool.}
+        request_id: {type: string, description: Idempotency key. A retry releases no further allocations.}
+
+    ReleaseGatewayResponse:
+      type: object
+      required: [released, pools]
+      properties:
+        released: {type: integer}
+        pools: {type: array, items: {$ref: '#/components/schemas/PoolRelease'}}
+
+    ReleaseResponse:
+      type: object
+      required: [released, token]
+      properties:
+        released: {type: array, items: {$ref: '#/components/schemas/Allocation'}}
+        token: {type: string}
+
+    RenewBody:
+      type: object
+      required: [subscriber_id, pool_id]
+      properties:
+        subscriber_id: {type: string}
+        pool_id: {type: string}
+        duid: {type: string}
+        iaid: {type: integer}
+        ttl_seconds: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
+        generation: {type: integer, description: Apply only if the allocation still has this generation.}
+        request_id: {type: string}
+        gateway_id: {type: string, description: BNG id. Unchanged if absent.}
+        circuit_id: {type: string, description: Circuit id. Unchanged if absent.}
+
+    RenewBodyV1:
+      type: object
+      properties:
+        ttl: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+
+    RenewResponse:
+      type: object
+      required: [allocation, token]
+      properties:
+        allocation: {$ref: '#/components/schemas/Allocation'}
+        token: {type: string}
+
+    Reservation:
+      type: object
+      required: [ip, prefix_length, kind, name]
+      properties:
+        ip: {type: string}
+        prefix_length: {type: integer}
+        kind: {type: string}
+        name: {type: string}
+
+    ReservationBody:
+      type: object
+      required: [ip]
+      properties:
+        ip: {type: string}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+        subscriber_id: {type: string}
+        mac: {type: string}
+        duid: {type: string}
+        iaid: {type: integer}
+
+    ReservedTimeV1:
+      type: object
+      required: [ip, prefix, space, pool_id, reserved_for]
+      properties:
+        ip: {type: string}
+        prefix: {type: integer}
+        space: {type: string}
+        pool_id: {type: string}
+        reserved_for: {type: string, description: 'Kind (subscriber, DUID/IAID or MAC) and identifier of the client.'}
+        reserved_from: {type: string, format: date-time}
+        reserved_to: {type: string, format: date-time}
+
+    RingSegment:
+      type: object
+      required: [segment, arc_start, arc_end, members, owner, pools]
+      properties:
+        segment: {type: integer}
+        arc_start: {type: integer}
+        arc_end: {type: integer}
+        members: {type: array, items: {type: string}}
+        owner: {type: string}
+        pools: {type: array, items: {type: string}}
+
+    SegmentAudit:
+      type: object
+      required: [node_id, segment, incarnation, seq, digest, rows, bytes, allocations, pools, history, index_entries,
+        allocator, allocator_units, violation_count, violations, action]
+      properties:
+        node_id: {type: string}
+        segment: {type: integer}
+        incarnation: {type: integer}
+        seq: {type: integer}
+        digest: {type: string}
+        rows: {type: integer}
+        bytes: {type: integer}
+        allocations: {type: integer}
+        pools: {type: integer}
+        history: {type: integer}
+        index_entries: {type: integer}
+        allocator: {type: boolean}
+        allocator_units: {type: integer}
+        violation_count: {type: integer}
+        violations: {type: array, items: {$ref: '#/components/schemas/Violation'}}
+        action: {type: string}
+
+    SegmentStatus:
+      type: object
+      required: [segment, owner, members, role, term, incarnation, seq, staleness_ms, allocations, pools, condition,
+        digest, upstream, lag]
+      properties:
+        segment: {type: integer}
+        owner: {type: string}
+        members: {type: array, items: {type: string}}
+        role: {type: string}
+        term: {type: integer}
+        incarnation: {type: integer}
+        seq: {type: integer}
+        staleness_ms: {type: integer}
+        allocations: {type: integer}
+        pools: {type: integer}
+        condition: {type: string}
+        digest: {type: string}
+        upstream: {type: string}
+        lag: {type: integer}
+
+    SessionRecord:
+      type: object
+      required: [id, version, node_id, updated_at]
+      properties:
+        id: {type: string}
+        session_id: {type: string}
+        bng_id: {type: string}
+        nas_port: {type: string}
+        circuit_id: {type: string}
+        mac: {type: string}
+        ip: {type: string}
+        state: {type: string}
+        started_at: {type: string, format: date-time}
+        last_seen_at: {type: string, format: date-time}
+        input_octets: {type: integer}
+        output_octets: {type: integer}
+        metadata: {type: object, additionalProperties: {type: string}}
+        version: {type: string, description: Value for the If-Match header.}
+        node_id: {type: string, description: The node that accepted the write.}
+        updated_at: {type: string, format: date-time}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    SessionRecordBody:
+      type: object
+      properties:
+        session_id: {type: string}
+        bng_id: {type: string}
+        nas_port: {type: string}
+        circuit_id: {type: string}
+        mac: {type: string}
+        ip: {type: string}
+        state: {type: string}
+        started_at: {type: string, format: date-time}
+        last_seen_at: {type: string, format: date-time}
+        input_octets: {type: integer}
+        output_octets: {type: integer}
+        metadata: {type: object, additionalProperties: {type: string}}
+
+    SessionRecordList:
+      type: object
+      required: [sessions, count, more, as_of]
+      properties:
+        sessions: {type: array, items: {$ref: '#/components/schemas/SessionRecord'}}
+        count: {type: integer}
+        more: {type: boolean}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    StatusResponse:
+      type: object
+      required: [node_id, cluster_id, version, ready, not_ready_because, nodes, segments, uptime_seconds, warnings,
+        moves]
+      properties:
+        node_id: {type: string}
+        cluster_id: {type: string}
+        version: {type: string}
+        ready: {type: boolean}
+        not_ready_because: {type: array, items: {type: string}}
+        nodes: {type: array, items: {$ref: '#/components/schemas/NodeStatus'}}
+        segments: {type: array, items: {$ref: '#/components/schemas/SegmentStatus'}}
+        uptime_seconds: {type: integer}
+        warnings: {type: array, items: {type: string}}
+        moves: {type: array, items: {$ref: '#/components/schemas/MoveStatus'}}
+
+    SubscriberRecord:
+      type: object
+      required: [id, version, node_id, updated_at]
+      properties:
+        id: {type: string}
+        name: {type: string}
+        contact: {type: string}
+        service_plan: {type: string}
+        realm: {type: string}
+        isp_id: {type: string}
+        circuit_id: {type: string}
+        remote_id: {type: string}
+        mac: {type: string}
+        status: {type: string}
+        options: {type: object, additionalProperties: {type: string}}
+        metadata: {type: object, additionalProperties: {type: string}}
+        version: {type: string, description: Value for the If-Match header.}
+        node_id: {type: string, description: The node that accepted the write.}
+        updated_at: {type: string, format: date-time}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    SubscriberRecordBody:
+      type: object
+      properties:
+        name: {type: string}
+        contact: {type: string}
+        service_plan: {type: string}
+        realm: {type: string}
+        isp_id: {type: string}
+        circuit_id: {type: string}
+        remote_id: {type: string}
+        mac: {type: string}
+        status: {type: string}
+        options: {type: object, additionalProperties: {type: string}}
+        metadata: {type: object, additionalProperties: {type: string}}
+
+    SubscriberRecordList:
+      type: object
+      required: [subscribers, count, more, as_of]
+      properties:
+        subscribers: {type: array, items: {$ref: '#/components/schemas/SubscriberRecord'}}
+        count: {type: integer}
+        more: {type: boolean}
+        as_of: {$ref: '#/components/schemas/Freshness'}
+
+    TenureV1:
+      type: object
+      required: [ip, prefix, space, pool_id, subscriber_id, alloc_type, from]
+      properties:
+        ip: {type: string}
+        prefix: {type: integer}
+        space: {type: string}
+        pool_id: {type: string}
+        subscriber_id: {type: string}
+        mac: {type: string}
+        duid: {type: string}
+        iaid: {type: integer}
+        gateway_id: {type: string}
+        circuit_id: {type: string}
+        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        from: {type: string, format: date-time}
+        to: {type: string, format: date-time}
+        reason: {type: string, description: Reason why the allocation ended.}
+
+    UnitView:
+      type: object
+      required: [pool_id, space, ip, prefix_length, state, subscriber_id, reserved_for, since_ms, until_ms, why]
+      properties:
+        pool_id: {type: string}
+        space: {type: string}
+        ip: {type: string}
+        prefix_length: {type: integer}
+        state: {type: string}
+        subscriber_id: {type: string}
+        reserved_for: {type: string}
+        since_ms: {type: integer}
+        until_ms: {type: integer}
+        why: {type: string}
+
+    Verification:
+      type: object
+      required: [state]
+      properties:
+        state: {type: string, enum: [none, running, done, failed]}
+        progress: {$ref: '#/components/schemas/VerifyProgress'}
+        report: {$ref: '#/components/schemas/VerifyReport'}
+        error: {type: string, description: Cause of the failure.}
+        reason:
+          type: string
+          enum: [INVALID_FIELD, MESSAGE_TOO_LARGE, NO_SUCH_POOL, NO_SUCH_ALLOCATION, POOL_EXHAUSTED, ADDRESS_TAKEN,
+            NOT_ALLOCATABLE, POOL_EXISTS, POOL_OVERLAPS, POOL_IN_USE, POOL_SEALED, REQUEST_ID_REUSED, NO_SUCH_RECORD,
+            VERSION_MISMATCH, SUBSCRIBER_LIMIT, ADDRESS_HELD, ADDRESS_QUARANTINED, ADDRESS_DECLINED, ADDRESS_RESERVED,
+            POOL_DRAINING, GENERATION_CHANGED, POOL_CHANGED, MEMBERSHIP_REFUSED, NO_LEADER, OVERLOADED, NODE_STARTING,
+            OWNER_UNREACHABLE, STALE_READ, OUTCOME_UNKNOWN, WRITE_LOST, UNIMPLEMENTED, NODE_STOPPING,
+            SEGMENT_RECOVERING, REALM_TAKEN, INVARIANT_BROKEN, UPGRADE_REQUIRED, RETRY_EXPIRED, NO_SUCH_ROUTE,
+            METHOD_NOT_ALLOWED, BAD_REQUEST]
+
+    VerifyBody:
+      type: object
+      properties:
+        segments: {type: array, items: {type: integer, description: Segment number. 0 is the meta group.}}
+
+    VerifyProgress:
+      type: object
+      required: [audits_done, audits, rows, node_id, segment]
+      properties:
+        audits_done: {type: integer}
+        audits: {type: integer}
+        rows: {type: integer}
+        node_id: {type: string}
+        segment: {type: integer}
+
+    VerifyReport:
+      type: object
+      required: [clean, complete, audits, comparisons, not_compared, nodes, segments, rows, bytes, index_entries,
+        allocator_units, violations, millis]
+      properties:
+        clean: {type: boolean}
+        complete: {type: boolean}
+        audits: {type: array, items: {$ref: '#/components/schemas/SegmentAudit'}}
+        comparisons: {type: array, items: {$ref: '#/components/schemas/CopyComparison'}}
+        not_compared: {type: array, items: {$ref: '#/components/schemas/NotCompared'}}
+        nodes: {type: integer}
+        segments: {type: integer}
+        rows: {type: integer}
+        bytes: {type: integer}
+        index_entries: {type: integer}
+        allocator_units: {type: integer}
+        violations: {type: integer}
+        millis: {type: integer}
+
+    Violation:
+      type: object
+      required: [kind, detail]
+      properties:
+        kind: {type: string}
+        detail: {type: string}
+
+    WhoHad:
+      type: object
+      required: [tenures, reservations, count, truncated, as_of, answered_by]
+      properties:
+        tenures: {type: array, items: {$ref: '#/components/schemas/TenureV1'}}
+        reservations: {type: array, items: {$ref: '#/components/schemas/ReservedTimeV1'}}
+        count: {type: integer}
+        truncated: {type: boolean}
+        known_from: {type: string, format: date-time}
+        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        answered_by: {type: string, description: Id of the responding node.}
