@@ -5,15 +5,15 @@ import io.nexus.api.client.call.Failure;
 
 /** What the {@code nexus} command returns to the shell; documented in {@code docs/reference/cli.md}. */
 public enum ExitCode {
-    OK(0, "done"),
-    FAILED(1, "something unexpected; the message says what"),
-    USAGE(2, "the command line or the configuration is wrong"),
+    OK(0, "success"),
+    FAILED(1, "unexpected error; bench: an incorrect response, or a phase without responses"),
+    USAGE(2, "invalid command line or configuration"),
     NOT_FOUND(3, "no such pool, allocation, address or record"),
-    REFUSED(4, "the cluster says no: exhausted, taken, in use, exists with another body; serve: a port is taken"),
-    UNAVAILABLE(5, "no node could serve it now: unreachable, starting, no leader; try again"),
-    UNKNOWN(6, "out of time: it may or may not have happened; retry with the --request-id that the message names"),
-    STORAGE(7, "serve: the data directory, log or store failed; the node stopped itself"),
-    VIOLATED(8, "verify: something that must never be was found");
+    REFUSED(4, "rejected by the cluster; import, restore: conflicts; serve: port in use"),
+    UNAVAILABLE(5, "no node could serve the request; retry later"),
+    UNKNOWN(6, "outcome unknown; retry with the printed --request-id"),
+    STORAGE(7, "serve: the node stopped after a storage failure"),
+    VIOLATED(8, "verify: an invariant is violated");
 
     private final int code;
     private final String meaning;
