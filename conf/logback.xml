@@ -1,4 +1,4 @@
-<!-- Replaced by -Dlogback.configurationFile or NEXUS_LOG_CONFIG. -->
+<!-- Default logging configuration. Set NEXUS_LOG_CONFIG or -Dlogback.configurationFile to use another file. -->
 <configuration>
   <import class="ch.qos.logback.classic.encoder.PatternLayoutEncoder"/>
   <import class="ch.qos.logback.core.ConsoleAppender"/>
@@ -11,9 +11,9 @@
   <root level="${NEXUS_LOG_LEVEL:-INFO}">
     <appender-ref ref="console"/>
   </root>
-  <!-- Ratis says every step of every group at INFO; what matters of it our own classes say once. -->
+  <!-- Ratis is verbose at INFO. Nexus logs the important Raft events itself. -->
   <logger name="org.apache.ratis" level="${nexus.log.ratis:-WARN}"/>
-  <!-- Ten lines a second for as long as a member is away. PeerWatch says that once. -->
+  <!-- Ratis warns ten times a second while a peer is down. Nexus logs the outage once. -->
   <logger name="org.apache.ratis.grpc.server" level="${nexus.log.ratis:-ERROR}"/>
   <logger name="org.eclipse.jetty" level="WARN"/>
   <logger name="io.javalin" level="WARN"/>
