@@ -62,7 +62,7 @@ public final class ConsensusMetrics {
         this.answered = meters.timer(STAGE_TIME, "stage", "answer");
         this.overloaded = meters.counter(OVERLOADED);
         this.retries = meters.counter(RETRIES);
-        this.decided = meters.counter(ROUTED, "Client commands, by result: decided or an error reason", "decided");
+        this.decided = meters.counter(ROUTED, "result", "decided");
         this.pauses = meters.counter(PAUSES);
     }
 
@@ -182,7 +182,7 @@ public final class ConsensusMetrics {
         help.put(STAGE_TIME, "Batch latency by stage: queue, log (append, fsync and quorum), apply, answer");
         help.put(OVERLOADED, "Commands rejected by a full queue");
         help.put(ROUTED_PENDING, "Client commands in flight");
-        help.put(ROUTED, "Commands of this node's callers, by result: decided or the reason why not");
+        help.put(ROUTED, "Client commands, by result: decided or an error reason");
         help.put(RETRIES, "Command retries");
         help.put(DEDUP_WINDOW, "Request id retention, by segment; at most 600");
         help.put(PAUSES, "Process pauses of several seconds, after which writes were rejected");
