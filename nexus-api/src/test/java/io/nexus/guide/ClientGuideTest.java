@@ -18,12 +18,13 @@ final class ClientGuideTest {
                         code.indexOf("// sample begins\n") + "// sample begins\n".length(),
                         code.indexOf("    // sample ends"))
                 .strip();
-        assertThat(Files.readString(Path.of("../docs/CLIENT.md"))).contains("```java\n" + sample + "\n}\n```");
+        assertThat(Files.readString(Path.of("../docs/guides/java-client.md")))
+                .contains("```java\n" + sample + "\n}\n```");
     }
 
     @Test
     void reasonsThatAreRepeated_areThoseThatPassByThemselves() throws IOException {
-        String guide = Files.readString(Path.of("../docs/CLIENT.md"));
+        String guide = Files.readString(Path.of("../docs/guides/java-client.md"));
         for (Reason reason : Reason.values()) {
             if (StatusTable.row(reason).retryable()) {
                 assertThat(guide).contains("`" + reason + "`");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What docs/RADIUS.md says, with a real FreeRADIUS between the BNGs and three nodes. The first test kills the node that
+ * What docs/guides/freeradius.md says, with a real FreeRADIUS between the BNGs and three nodes. The first test kills the node that
  * FreeRADIUS asks first, so the others run on a bare quorum. The last test kills the rest.
  */
 class RadiusSystemTest extends RadiusSessionCases {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of the README's tour do what it says, typed in one after the other. */
+/** The tour commands of the README and the tutorial work when run in order. */
 class ReadmeSystemTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
@@ -20,7 +20,8 @@ class ReadmeSystemTest {
         String script = "set -e\n"
                 + "trap 'kill %1; wait %1 || true' EXIT\n"
                 + "export NEXUS_DATA_DIR=" + dir.resolve("data") + "\n"
-                + String.join("\n", tour());
+                + String.join("\n", tour("README.md")) + "\n"
+                + String.join("\n", tour("docs/getting-started.md"));
         Process bash = new ProcessBuilder("bash", "-c", script)
                 .directory(ROOT.toFile())
                 .redirectErrorStream(true)
@@ -39,11 +40,11 @@ class ReadmeSystemTest {
     }
 
     /** The lines of the block that is marked as the tour. */
-    private static List<String> tour() throws IOException {
-        List<String> lines = Files.readAllLines(ROOT.resolve("README.md"));
+    private static List<String> tour(String page) throws IOException {
+        List<String> lines = Files.readAllLines(ROOT.resolve(page));
         int start = lines.indexOf("```sh tour") + 1;
         int end = start + lines.subList(start, lines.size()).indexOf("```");
-        assertThat(start).as("the README has a tour").isPositive();
+        assertThat(start).as(page + " has a tour").isPositive();
         return lines.subList(start, end);
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The rows of the table in {@code docs/GATEWAY.md}, each made to happen. */
+/** The outage behaviour that {@code docs/guides/bng.md} describes. */
 final class GatewayViewIntegrationTest extends WiredGateway {
     private static final String POOL = "homes";
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes that come, go and are drained as docs/OPERATIONS.md tells it: no faults, until something happens meanwhile. */
+/** Nodes that come, go and are drained as docs/operations/membership.md tells it: no faults, until something happens meanwhile. */
 final class MembershipFaults {
     /** The promise for each seat that moves, when nothing else is wrong. */
     private static final Duration MOVE = Duration.ofSeconds(2);
