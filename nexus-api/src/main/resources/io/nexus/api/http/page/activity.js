@@ -19,7 +19,7 @@ function chart(title, unit, about) {
       const last = values.at(-1) ?? 0;
       const top = Math.max(...values, 0);
       say(now, values.length === 0 || (unit === "ms" && last === 0) ? "–" : `${rate(last)} ${unit}`);
-      say(most, top > 0 ? `at most ${rate(top)}` : "");
+      say(most, top > 0 ? `peak ${rate(top)}` : "");
       const points = values.map((value, i) => [
         WIDTH - ((values.length - 1 - i) / (SLOTS - 1)) * WIDTH,
         HEIGHT - 1 - (top > 0 ? value / top : 0) * (HEIGHT - 4),
@@ -27,15 +27,15 @@ function chart(title, unit, about) {
       const line = points.length < 2 ? "" : `M${points.join("L")}`;
       mark(paths[0], "d", line && `${line}V${HEIGHT}H${points[0].split(" ")[0]}Z`);
       mark(paths[1], "d", line);
-      mark(picture, "aria-label", `${title}, last ${span(values.length * seconds)}: now ${rate(last)} ${unit}, at most ${rate(top)}`);
+      mark(picture, "aria-label", `${title}, last ${span(values.length * seconds)}: now ${rate(last)} ${unit}, peak ${rate(top)}`);
     },
   };
 }
 
 export function activity(place) {
-  const begun = chart("Allocations begun", "/s", "In the whole cluster");
-  const answered = chart("Allocate requests to this node", "/s", "Repeated and refused ones too");
-  const slowest = chart("99 % of them answered within", "ms", "Of the allocate requests to this node");
+  const begun = chart("New allocations", "/s", "New allocations in the whole cluster");
+  const answered = chart("Allocate requests to this node", "/s", "Includes retries and rejected requests");
+  const slowest = chart("Allocate latency, p99", "ms", "99th percentile latency of allocate requests to this node");
   place.append(begun.node, answered.node, slowest.node);
   return (told) => {
     begun.draw(told.begun_per_second, told.slot_seconds);

@@ -24,7 +24,7 @@ export function finder(form, place, model, filter) {
       place.hidden = true;
       return;
     }
-    show([el("p", { class: "note" }, "Asking …")]);
+    show([el("p", { class: "note" }, "Searching …")]);
     const prefix = parse(wanted);
     const parts = prefix ? await address(wanted, prefix) : await subscriber(wanted);
     if (mine === latest) {
@@ -60,7 +60,7 @@ export function finder(form, place, model, filter) {
     return [
       about && el("p", {}, about),
       held.problem && failed(held.problem),
-      allocations.length === 0 && !held.problem && el("p", {}, "Has nothing now."),
+      allocations.length === 0 && !held.problem && el("p", {}, "This subscriber has no allocations."),
       allocations.map((allocation) => card(allocation.ip, allocation.prefix, allocation.pool_id,
         (explained.answer?.units ?? []).find((unit) => unit.ip === allocation.ip), details(allocation))),
       further.map((unit) => card(unit.ip, unit.prefix_length, unit.pool_id, unit, "")),
@@ -84,9 +84,9 @@ export function finder(form, place, model, filter) {
   function wider(prefix, pools, isPart) {
     const size = pools.reduce((sum, pool) => sum + pool.size, 0);
     const share = size === 0 ? 0 : pools.reduce((sum, pool) => sum + pool.allocated, 0) / size;
-    const shown = el("button", { type: "button", class: "link", click: () => filter(prefix) }, "Show the pools");
-    return el("p", {}, `${isPart ? "This is a part of" : `${plural(pools.length, "pool")} in this prefix:`} ${names(pools.map((pool) => pool.id), 8)}. `
-      + `${percent(share)} of what they can give is in use. `, shown);
+    const shown = el("button", { type: "button", class: "link", click: () => filter(prefix) }, "Show pools");
+    return el("p", {}, `${isPart ? "This prefix is part of" : `${plural(pools.length, "pool")} in this prefix:`} ${names(pools.map((pool) => pool.id), 8)}. `
+      + `Utilization is ${percent(share)}. `, shown);
   }
 
   async function one(text, space, named) {
@@ -100,7 +100,7 @@ export function finder(form, place, model, filter) {
     return [
       named && el("h3", {}, `Address space ${space || "default"}`),
       explained.problem && failed(explained.problem),
-      units.length === 0 && !explained.problem && el("p", {}, "No pool has it."),
+      units.length === 0 && !explained.problem && el("p", {}, "No pool contains this address."),
       units.map((unit) => card(unit.ip, unit.prefix_length, unit.pool_id, unit,
         now.answer?.ip === unit.ip ? details(now.answer) : "", unit.subscriber_id)),
       past.problem && failed(past.problem),
@@ -113,8 +113,8 @@ export function finder(form, place, model, filter) {
     const state = (unit?.state ?? "ACTIVE").toLowerCase();
     const whole = length === 32 || length === 128 ? ip : `${ip}/${length}`;
     return el("article", { class: state },
-      el("h3", {}, subscriberId === undefined ? link(whole) : whole, el("span", { class: "chip" }, state === "active" ? "in use" : state)),
-      el("p", {}, unit ? sentence(unit.why, subscriberId) : "", " In pool ",
+      el("h3", {}, subscriberId === undefined ? link(whole) : whole, el("span", { class: "chip" }, state === "active" ? "allocated" : state)),
+      el("p", {}, unit ? sentence(unit.why, subscriberId) : "", " Pool: ",
         el("button", { type: "button", class: "link", click: () => filter(pool) }, pool), "."),
       unit?.reserved_for ? el("p", {}, `Reserved for ${unit.reserved_for}.`) : "",
       more ? el("p", { class: "note" }, more) : "");
@@ -128,20 +128,20 @@ export function finder(form, place, model, filter) {
 
   function tenures(past) {
     if (past.tenures.length === 0) {
-      return el("p", { class: "note" }, "Nobody had it before, as far as its history goes back.");
+      return el("p", { class: "note" }, "The retained history has no allocations of this address.");
     }
     const shown = [...past.tenures].sort((a, b) => b.from.localeCompare(a.from)).slice(0, TENURES_SHOWN);
     const rest = past.tenures.length - shown.length;
     return [
-      el("h3", {}, "Who had it"),
+      el("h3", {}, "Allocation history"),
       el("table", {},
-        el("thead", {}, el("tr", {}, ["From", "To", "Subscriber", "By way of", "Ended"].map((name) => el("th", { scope: "col" }, name)))),
+        el("thead", {}, el("tr", {}, ["From", "To", "Subscriber", "BNG, circuit", "End reason"].map((name) => el("th", { scope: "col" }, name)))),
         el("tbody", {}, shown.map((tenure) => el("tr", {},
           el("td", {}, time(tenure.from)), el("td", {}, tenure.to ? time(tenure.to) : "now"),
           el("td", {}, link(tenure.subscriber_id)),
           el("td", {}, [tenure.gateway_id, tenure.circuit_id].filter(Boolean).join(", ") || "–"),
           el("td", {}, tenure.reason ? tenure.reason.toLowerCase().replaceAll("_", " ") : "–"))))),
-      rest > 0 || past.truncated ? el("p", { class: "note" }, `${rest > 0 ? `${rest} earlier ones` : "More"}: nexus whohad tells them.`) : "",
+      rest > 0 || past.truncated ? el("p", { class: "note" }, `Run nexus whohad to see ${rest > 0 ? plural(rest, "earlier entry", "earlier entries") : "more entries"}.`) : "",
     ];
   }
 
@@ -168,7 +168,7 @@ async function key(path, wrap = (value) => value) {
 }
 
 function failed(problem) {
-  return el("p", { class: "bad" }, problem instanceof Refused ? `The node says: ${problem.message}.` : "The node did not answer. Ask again.");
+  return el("p", { class: "bad" }, problem instanceof Refused ? `Request failed: ${problem.message}` : "The node did not respond. Try again.");
 }
 
 function facts(from, fields) {
@@ -176,14 +176,14 @@ function facts(from, fields) {
 }
 
 function details(allocation) {
-  const given = `given ${moment(new Date(allocation.timestamp))}`;
+  const given = `allocated ${moment(new Date(allocation.timestamp))}`;
   const renewed = allocation.last_renewed > allocation.timestamp ? `renewed ${moment(new Date(allocation.last_renewed))}` : "";
   return [given, renewed, facts(allocation, ["mac", "duid", "gateway_id", "circuit_id"])].filter(Boolean).join(" · ");
 }
 
 function age(answer) {
   const millis = answer?.as_of?.staleness_ms;
-  return millis > 1000 ? el("p", { class: "note" }, `This answer may be ${Math.round(millis / 1000)} s old.`) : "";
+  return millis > 1000 ? el("p", { class: "note" }, `This result may be up to ${Math.round(millis / 1000)} s old.`) : "";
 }
 
 function time(text) {

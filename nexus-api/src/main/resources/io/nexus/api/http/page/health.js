@@ -4,19 +4,19 @@ import { names, percent, plural, span } from "./format.js";
 import { isUp, pressure } from "./model.js";
 
 const STANDINGS = {
-  JOINING: "is joining: it copies every segment first",
-  DRAINING: "is drained: it answers lookups and owns nothing",
-  LEAVING: "is leaving: its seats move to others",
+  JOINING: "is joining and must first replicate every segment",
+  DRAINING: "is drained: it serves lookups but leads no segments",
+  LEAVING: "is leaving: its replicas are moving to other nodes",
   REMOVED: "was removed from the cluster",
 };
 const SILENT = "does not answer";
 const CONDITIONS = {
-  stopped: "stopped on this node; its log says why",
-  suspect: "this node's copy is not what the log made, and is being repaired",
-  superseded: "this node's copy has writes that were lost when the segment was rebuilt, and is being replaced",
-  stale: "this node's copy is old, because no news of it comes here",
-  "catching-up": "this node's copy is catching up",
-  installing: "copied to this node anew",
+  stopped: "stopped on this node. See the node's log for the cause",
+  suspect: "the local replica differs from the Raft log and is being repaired",
+  superseded: "the local replica contains writes lost in a segment recovery and is being replaced",
+  stale: "the local replica is stale because it is not receiving updates",
+  "catching-up": "the local replica is catching up",
+  installing: "this node is installing a snapshot",
 };
 
 /**
@@ -54,7 +54,7 @@ function headline({ status, nodes, segments }) {
     return "This node is starting";
   }
   const who = nodes.length === 1 ? "The node is up" : up === nodes.length ? `All ${up} nodes are up` : `${up} of ${nodes.length} nodes are up`;
-  return `${who}, ${owned === segments.length ? "every segment has an owner" : `${owned} of ${segments.length} segments have an owner`}`;
+  return `${who}, ${owned === segments.length ? "every segment has a leader" : `${owned} of ${segments.length} segments have a leader`}`;
 }
 
 function isCutOff({ nodes }) {
@@ -71,8 +71,8 @@ function ownNode(model) {
     const heard = nodes.filter(isUp).length;
     findings.push({
       level: "bad",
-      text: `${self.name} hears ${heard === 1 ? "no other node" : `only ${heard} of ${nodes.length} nodes`}. It is cut off, `
-        + "or they are down. It goes on answering lookups from its own copy, which gets older.",
+      text: `${self.name} can reach ${heard === 1 ? "no other node" : `only ${heard} of ${nodes.length} nodes`}. Either it is partitioned `
+        + "or the other nodes are down. It still serves lookups from its local replicas, which may be stale.",
     });
   }
   return findings;
@@ -82,11 +82,11 @@ function nodes(model) {
   const silent = isCutOff(model) ? [] : model.nodes.filter((node) => !isUp(node));
   return [
     ...silent.map((node) => {
-      const last = node.last_seen_ms < 0 ? "It was never heard of." : `It was last heard of ${span(node.last_seen_ms / 1000)} ago.`;
+      const last = node.last_seen_ms < 0 ? "No heartbeat has been received." : `The last heartbeat arrived ${span(node.last_seen_ms / 1000)} ago.`;
       const outlook = model.status.warnings.find((text) => text.startsWith(`node ${node.name} ${SILENT}`))?.split("; ")[1];
       return {
         level: node.state === "DOWN" ? "bad" : "warn",
-        text: `${node.name} ${SILENT}. ${last}${outlook ? ` ${sentence(outlook)}` : ""}`,
+        text: `${node.name} is not responding. ${last}${outlook ? ` ${sentence(outlook)}` : ""}`,
       };
     }),
     ...model.nodes.filter((node) => STANDINGS[node.standing])
@@ -101,15 +101,15 @@ function owners({ status, segments, meta }) {
   }
   const orphaned = segments.filter((segment) => segment.owner === null);
   if (orphaned.length > 0) {
-    const which = orphaned.length === segments.length ? "No segment has an owner"
-      : orphaned.length === 1 ? `Segment ${orphaned[0].segment} has no owner`
-      : `Segments ${names(orphaned.map((segment) => segment.segment), 6)} have no owner`;
+    const which = orphaned.length === segments.length ? "No segment has a leader"
+      : orphaned.length === 1 ? `Segment ${orphaned[0].segment} has no leader`
+      : `Segments ${names(orphaned.map((segment) => segment.segment), 6)} have no leader`;
     const count = orphaned.reduce((sum, segment) => sum + segment.pools, 0);
-    const effect = count === 0 ? "No pool is there." : `${plural(count, "pool")} there can give nothing new; lookups go on.`;
+    const effect = count === 0 ? "No pools are affected." : `${plural(count, "pool")} cannot allocate addresses. Lookups still work.`;
     findings.push({ level: count > 0 ? "bad" : "warn", text: `${which}. ${effect}` });
   }
   if (meta && meta.owner === null) {
-    findings.push({ level: "warn", text: "The meta group has no owner: pools and nodes cannot be changed." });
+    findings.push({ level: "warn", text: "The meta group has no leader, so pool and membership changes are unavailable." });
   }
   return findings;
 }
@@ -135,16 +135,16 @@ function pools({ pools }) {
   if (full.length > 0) {
     findings.push({
       level: "bad",
-      text: `${names(full.map((pool) => pool.id))} ${full.length === 1 ? "is" : "are"} full: nobody new gets an address there.`,
+      text: `${names(full.map((pool) => pool.id))} ${full.length === 1 ? "is" : "are"} full and cannot serve new subscribers.`,
       filter: "full",
     });
   }
   const soon = (pools ?? []).filter((pool) => pressure(pool) === "warn").sort((a, b) => a.fullIn - b.fullIn);
   if (soon.length === 1) {
-    const when = soon[0].fullIn < Infinity ? `, and full in ${span(soon[0].fullIn)} if it goes on like this` : "";
-    findings.push({ level: "warn", text: `${soon[0].id} is ${percent(soon[0].utilization)} in use${when}.`, filter: soon[0].id });
+    const when = soon[0].fullIn < Infinity ? ` and will be full in ${span(soon[0].fullIn)} at the current rate` : "";
+    findings.push({ level: "warn", text: `${soon[0].id} is ${percent(soon[0].utilization)} allocated${when}.`, filter: soon[0].id });
   } else if (soon.length > 1) {
-    const first = soon[0].fullIn < Infinity ? ` The first is full in ${span(soon[0].fullIn)} if it goes on like this.` : "";
+    const first = soon[0].fullIn < Infinity ? ` The first will be full in ${span(soon[0].fullIn)} at the current rate.` : "";
     findings.push({ level: "warn", text: `${names(soon.map((pool) => pool.id))} are nearly full.${first}`, filter: "nearly full" });
   }
   return findings;
@@ -154,7 +154,7 @@ function pools({ pools }) {
 function told({ status }) {
   const warnings = status.warnings.filter((text) => !text.includes(SILENT)).map((text) => ({ level: "warn", text: sentence(text) }));
   const moves = status.moves.length;
-  return moves === 0 ? warnings : [...warnings, { level: "note", text: `${plural(moves, "seat")} on the way to another node.` }];
+  return moves === 0 ? warnings : [...warnings, { level: "note", text: `${plural(moves, "replica move")} in progress.` }];
 }
 
 function sentence(text) {

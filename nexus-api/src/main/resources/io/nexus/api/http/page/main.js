@@ -53,25 +53,25 @@ function drawState() {
     return;
   }
   const { level, headline, findings } = silent
-    ? { level: "bad", headline: `${model?.self.name ?? "This node"} does not answer`, findings: [{ level: "note", text: silence() }] }
+    ? { level: "bad", headline: `${model?.self.name ?? "This node"} is not responding`, findings: [{ level: "note", text: silence() }] }
     : health(model);
   say(state.querySelector("h2"), headline);
   mark(state, "class", level);
   mark(document.body, "class", silent ? "old" : "");
   keep(state.querySelector("ul"), findings, (finding) => `${finding.text.replace(/\d+ (s|min|h)\b/g, "")} ${finding.filter ?? ""}`, (finding) => el("li", {}, el("span"),
-    finding.filter ? el("button", { type: "button", class: "link", click: () => table.show(finding.filter) }, "Show in the table") : ""),
+    finding.filter ? el("button", { type: "button", class: "link", click: () => table.show(finding.filter) }, "Show pools") : ""),
   (item, finding) => {
     mark(item, "class", finding.level);
     say(item.firstChild, finding.text);
   });
   const others = silent && model ? model.nodes.filter((node) => !node.self && isUp(node) && pageOf(node)) : [];
-  keep(state.querySelector("nav"), others, (node) => node.node_id, (node) => el("a", { href: pageOf(node) }, `Ask ${node.name}`));
+  keep(state.querySelector("nav"), others, (node) => node.node_id, (node) => el("a", { href: pageOf(node) }, `Open ${node.name}`));
 }
 
 function silence() {
   return heard.at > 0
-    ? `What is shown here is from ${clock(new Date(heard.at))}, ${span((Date.now() - heard.at) / 1000)} ago. The page goes on asking.`
-    : `Nothing came in ${span((Date.now() - heard.silentSince) / 1000)}. The page goes on asking.`;
+    ? `The last update was at ${clock(new Date(heard.at))}, ${span((Date.now() - heard.at) / 1000)} ago. The page keeps retrying.`
+    : `No response has arrived for ${span((Date.now() - heard.silentSince) / 1000)}. The page keeps retrying.`;
 }
 
 function drawAge() {

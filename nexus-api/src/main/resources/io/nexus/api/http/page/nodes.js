@@ -3,11 +3,11 @@
 import { el, keep, mark, say } from "./dom.js";
 import { plural, span } from "./format.js";
 
-const STATES = { UP: "up", SUSPECT: "silent", DOWN: "down" };
+const STATES = { UP: "up", SUSPECT: "unresponsive", DOWN: "down" };
 
 function make(node) {
   const page = pageOf(node);
-  const name = node.self || !page ? el("b", {}, node.name) : el("a", { href: page, title: "The page of this node" }, node.name);
+  const name = node.self || !page ? el("b", {}, node.name) : el("a", { href: page, title: "Open this node's status page" }, node.name);
   return el("li", {}, el("i", { class: `swatch c${node.color}` }), name, el("span", { class: "state" }), el("span", { class: "work" }));
 }
 
@@ -25,10 +25,10 @@ function update(row, node) {
   const state = row.querySelector(".state");
   const since = node.state === "UP" || node.last_seen_ms < 0 ? "" : ` for ${span(node.last_seen_ms / 1000)}`;
   const standing = node.standing === "ACTIVE" || node.standing === "" ? "" : `, ${node.standing.toLowerCase()}`;
-  say(state, `${STATES[node.state] ?? node.state.toLowerCase()}${since}${standing}${node.self ? ", answers this page" : ""}`);
+  say(state, `${STATES[node.state] ?? node.state.toLowerCase()}${since}${standing}${node.self ? ", this node" : ""}`);
   mark(row, "class", node.state === "UP" ? (standing ? "aside" : "up") : node.state === "DOWN" ? "bad" : "warn");
-  say(row.querySelector(".work"), node.segments_hosted === 0 ? "no seats"
-    : `owns ${node.segments_led} of ${plural(node.segments_hosted, "seat")}`);
+  say(row.querySelector(".work"), node.segments_hosted === 0 ? "no voting replicas"
+    : `leads ${node.segments_led} of ${plural(node.segments_hosted, "Raft group")}`);
 }
 
 export function nodes(section) {

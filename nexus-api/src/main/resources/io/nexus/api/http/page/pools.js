@@ -13,12 +13,12 @@ const text = (a, b) => a.localeCompare(b, "en", { numeric: true });
 /** `by` sorts ascending; `down`: the first click shows the greatest first. */
 const COLUMNS = [
   { key: "pool", name: "Pool", by: (a, b) => text(a.id, b.id) },
-  { key: "use", name: "In use", by: (a, b) => a.utilization - b.utilization, down: true },
+  { key: "use", name: "Utilization", by: (a, b) => a.utilization - b.utilization, down: true },
   { key: "count", name: "Allocated", by: (a, b) => a.allocated - b.allocated, down: true, number: true },
-  { key: "begun", name: "Begun /s", by: (a, b) => a.begun - b.begun, down: true, number: true },
-  { key: "net", name: "Net /h", by: (a, b) => a.net - b.net, down: true, number: true },
+  { key: "begun", name: "New /s", by: (a, b) => a.begun - b.begun, down: true, number: true },
+  { key: "net", name: "Net change /h", by: (a, b) => a.net - b.net, down: true, number: true },
   { key: "full", name: "Full in", by: (a, b) => (a.fullIn === b.fullIn ? b.utilization - a.utilization : a.fullIn - b.fullIn), number: true },
-  { key: "owner", name: "Owner", by: (a, b) => text(a.owner?.name ?? "", b.owner?.name ?? "") || a.segment - b.segment },
+  { key: "owner", name: "Leader", by: (a, b) => text(a.owner?.name ?? "", b.owner?.name ?? "") || a.segment - b.segment },
 ];
 
 export function pools(section) {
@@ -55,7 +55,7 @@ export function pools(section) {
     const wanted = matcher(filter.value);
     const found = all.filter(wanted).sort((a, b) => (order.column.by(a, b) || text(b.id, a.id)) * (order.down ? -1 : 1));
     keep(body, found.slice(0, rows), (pool) => `${pool.id} ${pool.instance} ${pool.thresholds ?? ""}`, make, update);
-    say(note, all.length === 0 ? "There is none yet. nexus pool create makes one."
+    say(note, all.length === 0 ? "No pools exist yet. Run nexus pool create to add one."
       : found.length === all.length ? plural(all.length, "pool")
       : `${found.length} of ${plural(all.length, "pool")}`);
     more.hidden = found.length <= rows;
@@ -116,7 +116,7 @@ function update(row, pool) {
   const [name, use, count, begun, net, full, owner] = row.children;
   mark(row, "class", pressure(pool));
   const state = pool.state === "ACTIVE" ? "" : pool.state.toLowerCase();
-  const given = pool.cidr.includes(":") ? `in /${pool.prefix}` : "";
+  const given = pool.cidr.includes(":") ? `allocates /${pool.prefix}` : "";
   say(name.lastChild, [pool.range ?? pool.cidr, given, pool.space && `space ${pool.space}`, state].filter(Boolean).join(" · "));
 
   const [taken, resting, ...ticks] = use.firstChild.children;
@@ -127,12 +127,12 @@ function update(row, pool) {
     tick.style.left = `${tick.dataset.at}%`;
   });
   say(use.lastChild, percent(pool.utilization));
-  mark(use, "title", pool.resting > 0 ? `${plural(pool.resting, "address", "addresses")} more rest after their use` : "");
+  mark(use, "title", pool.resting > 0 ? `${plural(pool.resting, "address", "addresses")} on hold, quarantined or declined` : "");
 
   say(count, `${size(pool.allocated)} of ${size(pool.size)}`);
   say(begun, pool.begun > 0 ? rate(pool.begun) : "–");
   say(net, pool.net !== 0 ? `${pool.net > 0 ? "+" : ""}${rate(pool.net)}` : "–");
   say(full, pool.full ? "full" : pool.fullIn < Infinity ? span(pool.fullIn) : "–");
   mark(owner.firstChild, "class", pool.owner ? `swatch c${pool.owner.color}` : "swatch none");
-  say(owner.lastChild, pool.owner?.name ?? "nobody");
+  say(owner.lastChild, pool.owner?.name ?? "none");
 }

@@ -15,7 +15,7 @@ const POOLS_SHOWN = 24;
 export function ring(section, filter) {
   const picture = section.querySelector(".picture");
   const details = section.querySelector(".segment");
-  const arcs = shape("g", { role: "listbox", "aria-label": "Segments of the ring" });
+  const arcs = shape("g", { role: "listbox", "aria-label": "Segments" });
   const title = shape("text", { class: "title", x: MIDDLE, y: MIDDLE - 8 });
   const lines = [16, 35].map((y) => shape("text", { class: "line", x: MIDDLE, y: MIDDLE + y }));
   picture.append(shape("svg", { viewBox: "0 0 400 400" }, arcs, title, ...lines));
@@ -64,8 +64,8 @@ export function ring(section, filter) {
     const segment = model.segments.find((each) => each.segment === (hovered || chosen));
     if (segment) {
       say(title, `Segment ${segment.segment}`);
-      say(lines[0], segment.owner ? `owner ${segment.owner.name}` : "no owner");
-      say(lines[1], `${size(segment.allocations)} in ${plural(segment.pools, "pool")}`);
+      say(lines[0], segment.owner ? `leader ${segment.owner.name}` : "no leader");
+      say(lines[1], `${size(segment.allocations)} allocated in ${plural(segment.pools, "pool")}`);
     } else {
       say(title, size(model.segments.reduce((sum, each) => sum + each.allocations, 0)));
       say(lines[0], "allocations");
@@ -112,7 +112,7 @@ function drawSegment(group, segment, count) {
     mark(path, "class", track.class);
   });
   const pools = plural(segment.pools, "pool");
-  mark(group, "aria-label", `Segment ${segment.segment}, ${owner ? `owner ${owner.name}` : "no owner"}, ${pools}`);
+  mark(group, "aria-label", `Segment ${segment.segment}, ${owner ? `leader ${owner.name}` : "no leader"}, ${pools}`);
 }
 
 function point(radius, angle) {
@@ -130,16 +130,16 @@ function arc(inner, outer, from, to) {
 function describe(place, segment, filter) {
   if (!segment) {
     keep(place, ["hint"], (key) => key, () => el("p", { class: "note" },
-      "Thick: who decides in a segment. Thin: who else has a vote and its log. Choose a segment to see its pools."));
+      "Thick arcs show leaders, thin arcs show followers. Select a segment to see its pools."));
     return;
   }
   const number = segment.segment;
   const others = segment.members.filter((member) => member !== segment.owner).map((member) => member.name);
   const age = segment.staleness_ms < 0 ? "of unknown age" : segment.staleness_ms < 1000 ? "less than a second old"
     : `${span(segment.staleness_ms / 1000)} old`;
-  const text = `${segment.owner ? `${segment.owner.name} owns it` : "Nobody owns it"}`
-    + `${others.length > 0 ? `, ${names(others, 4)} ${others.length === 1 ? "is a member" : "are members"}` : ""}. `
-    + `This node's copy is ${segment.condition}, ${age}.`;
+  const text = `${segment.owner ? `${segment.owner.name} is the leader` : "The segment has no leader"}`
+    + `${others.length > 0 ? `; ${names(others, 4)} ${others.length === 1 ? "is a follower" : "are followers"}` : ""}. `
+    + `The local replica is ${segment.condition}, and its data is ${age}.`;
   const pools = [...segment.poolList].sort((a, b) => b.utilization - a.utilization);
   keep(place, [`about ${number}`, `pools ${number}`], (key) => key, (key) => el(key.startsWith("about") ? "p" : "ul"));
   say(place.firstChild, text);

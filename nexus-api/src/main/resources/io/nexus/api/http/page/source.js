@@ -8,7 +8,7 @@ const SECONDS_MAX = 60;
 /** The node answered, and the answer is no. */
 export class Refused extends Error {
   constructor(status, body) {
-    super(body.error ?? `status ${status}`);
+    super(body.error ?? `HTTP status ${status}`);
     this.status = status;
     this.reason = body.reason ?? "";
   }

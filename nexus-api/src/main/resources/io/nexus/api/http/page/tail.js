@@ -34,15 +34,15 @@ export function tail(section, find) {
     }
     stream.addEventListener("open", tell);
     stream.addEventListener("error", () => {
-      say(note, "Not connected. Trying again.");
+      say(note, "Disconnected. Reconnecting …");
       close(REST_MILLIS);
     });
   }
 
   function tell() {
     say(note, paused ? "Paused."
-      : look.tooMany ? "More than can be shown: a sample every few seconds."
-      : events.length === 0 ? "None since this page was opened." : "");
+      : look.tooMany ? "The change rate is high, so the list shows a sample."
+      : events.length === 0 ? "No changes since the page was opened." : "");
   }
 
   function close(openAgainIn) {
@@ -99,23 +99,23 @@ const isAllocation = (event) => event.key.startsWith("/nexus/allocations/");
 const WORDS = {
   put(event) {
     if (!isAllocation(event)) {
-      return other(event, "was set");
+      return other(event, "was created or updated");
     }
     const { ip, subscriber_id: subscriber, timestamp, last_renewed: renewed, expires_at: end, state } = event.value;
     if (renewed && renewed > timestamp) {
       return { kind: "renewed", parts: [{ find: ip }, "renewed by", { find: subscriber }, `until ${moment(new Date(end))}`] };
     }
     const from = event.previous && event.previous.subscriber_id !== subscriber ? ["from", { find: event.previous.subscriber_id }] : [];
-    return { kind: "begun", parts: [{ find: ip }, state === "offered" ? "offered to" : "given to", { find: subscriber }, ...from] };
+    return { kind: "begun", parts: [{ find: ip }, state === "offered" ? "offered to" : "allocated to", { find: subscriber }, ...from] };
   },
   delete(event) {
     return isAllocation(event)
-      ? { kind: "ended", parts: [{ find: event.previous.ip }, "ended for", { find: event.previous.subscriber_id }] }
+      ? { kind: "ended", parts: [{ find: event.previous.ip }, "freed from", { find: event.previous.subscriber_id }] }
       : other(event, "was deleted");
   },
   threshold({ key, value, previous }) {
     const up = value.crossed > (previous?.crossed ?? 0);
-    const text = up ? `is over ${value.crossed} %` : `is below ${previous.crossed} % again`;
+    const text = up ? `reached ${value.crossed} % utilization` : `fell below ${previous.crossed} % utilization`;
     return { kind: up ? "warn" : "ended", parts: [`Pool ${decodeURIComponent(key.split("/")[3])} ${text}`] };
   },
 };
