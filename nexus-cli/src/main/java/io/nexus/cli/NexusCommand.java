@@ -2,7 +2,9 @@ package io.nexus.cli;
 
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.call.Failure;
-import io.nexus.cli.command.Subcommands;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Version;
 import io.nexus.cli.output.Colors;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -57,7 +57,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheAdaptersKnowRatis = noClasses()
             .that()
-            .resideOutsideOfPackages("..statemachine.ratis..", "..api.consensus..")
+            .resideOutsideOfPackages("..statemachine.ratis..", "..api.raft..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.apache.ratis..");
@@ -92,7 +92,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule servicesKnowNoWireTypes = noClasses()
             .that()
-            .resideInAnyPackage("..api.ring..", "..statemachine.allocator..", "..statemachine.model..")
+            .resideInAnyPackage("..api.cluster.ring..", "..statemachine.allocator..", "..statemachine.model..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "com.google.protobuf..");

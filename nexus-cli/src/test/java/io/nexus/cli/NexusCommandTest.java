@@ -2,6 +2,7 @@ package io.nexus.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.cli.common.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;

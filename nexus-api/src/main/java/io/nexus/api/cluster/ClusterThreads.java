@@ -1,5 +1,6 @@
 package io.nexus.api.cluster;
 
+import io.nexus.api.common.concurrent.EventThread;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -15,21 +16,21 @@ public final class ClusterThreads implements AutoCloseable {
     private final ScheduledThreadPoolExecutor cluster = single("nexus-cluster");
     private final ScheduledThreadPoolExecutor disk = single("nexus-cluster-disk");
 
-    EventThread cluster() {
+    public EventThread cluster() {
         return new EventThread(cluster);
     }
 
-    EventThread disk() {
+    public EventThread disk() {
         return new EventThread(disk);
     }
 
     /** Ends everything on the thread that never blocks. */
-    void stopCluster() {
+    public void stopCluster() {
         cluster.shutdownNow();
     }
 
     /** Ends everything at once, as a dying process does. */
-    void cut() {
+    public void cut() {
         cluster.shutdownNow();
         disk.shutdownNow();
     }

@@ -9,6 +9,6 @@ import java.util.concurrent.CompletableFuture;
  * answer came within the timeout.
  */
 @FunctionalInterface
-interface HeartbeatWire {
+public interface HeartbeatWire {
     CompletableFuture<HeartbeatReply> send(String nodeId, HeartbeatRequest request);
 }

@@ -1,5 +1,6 @@
 package io.nexus.api.cluster;
 
+import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
@@ -53,10 +54,10 @@ public final class Layout implements StepListener {
     }
 
     /** The plan and what is under way beside it, as one entry of the meta group's log left them. */
-    record Moment(ClusterPlan plan, ClusterChanges changes) {}
+    public record Moment(ClusterPlan plan, ClusterChanges changes) {}
 
     /** For whoever holds one against the other: asked apart, a seat may be neither promised any more nor there yet. */
-    Moment moment() {
+    public Moment moment() {
         return moment;
     }
 
@@ -86,7 +87,7 @@ public final class Layout implements StepListener {
      * Reads the plan's row if the store changed since the last look: an installed segment brings no steps. Blocks on
      * disk; called on the disk executor.
      */
-    void refresh() {
+    public void refresh() {
         Position position = metaStore.position();
         if (position == null || position.equals(readAt)) {
             return;
@@ -100,7 +101,7 @@ public final class Layout implements StepListener {
     }
 
     /** From another node, which has it from the meta group: a newer plan than the founding one is on record there. */
-    void hear(ClusterPlan plan) {
+    public void hear(ClusterPlan plan) {
         if (plan.version() > current().version()) {
             learn(PlanCodec.encode(plan), null);
         }

@@ -1,8 +1,8 @@
 package io.nexus.api.cluster;
 
-import io.nexus.api.consensus.GroupView;
-import io.nexus.api.consensus.GroupView.Condition;
-import io.nexus.api.consensus.GroupView.GroupState;
+import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.GroupView.Condition;
+import io.nexus.api.raft.GroupView.GroupState;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.function.IntPredicate;
@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param nanos {@link System#nanoTime}
  */
 public record LocalState(String selfId, GroupView groups, NodeStore store, IntPredicate intact, LongSupplier nanos) {
-    @Nullable
-    Position position(int segment) {
+    public @Nullable Position position(int segment) {
         return store.segment(segment).position();
     }
 

@@ -51,7 +51,7 @@ public record PeerReport(
         }
     }
 
-    static PeerReport of(HeartbeatReply reply, long receivedNanos) {
+    public static PeerReport of(HeartbeatReply reply, long receivedNanos) {
         Map<Integer, Led> led = new HashMap<>();
         for (Head head : reply.getHeadsList()) {
             led.put(head.getSegment(), new Led(head.getTerm(), head.getSeated(), Set.copyOf(head.getMembersList())));

@@ -1,5 +1,7 @@
 package io.nexus.api.cluster;
 
+import io.nexus.api.cluster.identity.HardSettings;
+import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.peer.v1.NodeInfo;
 import io.nexus.api.peer.v1.Plan;
 import io.nexus.api.peer.v1.SeatList;
@@ -8,10 +10,10 @@ import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 
 /** Plans and roster entries as they travel between nodes. */
-final class PlanWire {
+public final class PlanWire {
     private PlanWire() {}
 
-    static NodeInfo toWire(NodeEntry entry) {
+    public static NodeInfo toWire(NodeEntry entry) {
         return NodeInfo.newBuilder()
                 .setNodeId(entry.nodeId())
                 .setName(entry.name())
@@ -22,7 +24,7 @@ final class PlanWire {
                 .build();
     }
 
-    static NodeEntry fromWire(NodeInfo info) {
+    public static NodeEntry fromWire(NodeInfo info) {
         return new NodeEntry(
                 info.getNodeId(),
                 info.getName(),
@@ -32,7 +34,7 @@ final class PlanWire {
                 info.getHttpAddr());
     }
 
-    static Plan toWire(ClusterPlan plan) {
+    public static Plan toWire(ClusterPlan plan) {
         Plan.Builder wire = Plan.newBuilder()
                 .setVersion(plan.version())
                 .setClusterId(plan.clusterId())
@@ -52,7 +54,7 @@ final class PlanWire {
      *
      * @throws IllegalArgumentException if it contradicts itself
      */
-    static ClusterPlan fromWire(Plan wire) {
+    public static ClusterPlan fromWire(Plan wire) {
         ClusterPlan plan = new ClusterPlan(
                 wire.getVersion(),
                 NodeIdentity.uuidText("cluster id", wire.getClusterId()),

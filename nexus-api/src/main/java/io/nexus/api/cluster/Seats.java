@@ -11,9 +11,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** A plan read for one node. */
-record Seats(ClusterPlan plan, String selfId) {
+public record Seats(ClusterPlan plan, String selfId) {
     /** Segments in which the plan seats this node, ascending. */
-    Set<Integer> mine() {
+    public Set<Integer> mine() {
         Set<Integer> mine = new TreeSet<>();
         for (int segment = 0; segment < plan.groupCount(); segment++) {
             if (plan.seats().get(segment).contains(selfId)) {
@@ -24,12 +24,11 @@ record Seats(ClusterPlan plan, String selfId) {
     }
 
     /** Preferred owner first. */
-    List<NodeEntry> members(int segment) {
+    public List<NodeEntry> members(int segment) {
         return plan.seats().get(segment).stream().map(this::require).toList();
     }
 
-    @Nullable
-    NodeEntry entry(String nodeId) {
+    public @Nullable NodeEntry entry(String nodeId) {
         return plan.nodes().stream()
                 .filter(entry -> entry.nodeId().equals(nodeId))
                 .findFirst()
@@ -45,7 +44,7 @@ record Seats(ClusterPlan plan, String selfId) {
     }
 
     /** The same number for the same intent, on whatever node and however often it is proposed. */
-    static long commandId(String intent) {
+    public static long commandId(String intent) {
         return UUID.nameUUIDFromBytes(intent.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
     }
 }

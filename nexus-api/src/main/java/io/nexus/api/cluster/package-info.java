@@ -1,8 +1,4 @@
-/**
- * Who is in the cluster and who is alive: node identity, first bootstrap, roster and seats, heartbeats, proof of
- * leadership. State changes on two threads, one for heartbeats and proofs that never blocks, one for founding, seats
- * and the disk; views are immutable snapshots for any thread.
- */
+/** The view that a node has of the cluster: topology, replica assignments and the reports of its peers. */
 @NullMarked
 package io.nexus.api.cluster;
 

@@ -1,6 +1,6 @@
 package io.nexus.api.config;
 
-import io.nexus.api.cluster.PeerAddresses;
+import io.nexus.api.common.PeerAddresses;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
 import java.nio.file.Files;

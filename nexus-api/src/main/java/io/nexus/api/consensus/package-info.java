@@ -1,6 +1,6 @@
 /**
- * From a command to a decided outcome: the groups on this node, batching on the owner, forwarding to it. With
- * {@code io.nexus.statemachine.ratis} the only package that knows Ratis. Nothing here blocks a caller's thread.
+ * Holds {@link FatalHandler}, which programs that embed a node implement. The Raft code is in {@code
+ * io.nexus.api.raft}.
  */
 @NullMarked
 package io.nexus.api.consensus;

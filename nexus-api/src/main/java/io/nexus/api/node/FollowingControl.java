@@ -1,9 +1,9 @@
 package io.nexus.api.node;
 
-import io.nexus.api.cluster.GroupControl;
-import io.nexus.api.consensus.RatisGroups;
-import io.nexus.api.feed.FeedClient;
-import io.nexus.api.recovery.RecoveryKeeper;
+import io.nexus.api.admin.recovery.RecoveryKeeper;
+import io.nexus.api.raft.GroupControl;
+import io.nexus.api.raft.group.RatisGroups;
+import io.nexus.api.replication.sink.FeedClient;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

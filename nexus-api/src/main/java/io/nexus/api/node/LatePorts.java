@@ -1,17 +1,17 @@
 package io.nexus.api.node;
 
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.cluster.Peers;
-import io.nexus.api.consensus.CommandRouter;
-import io.nexus.api.consensus.Decided;
-import io.nexus.api.consensus.GroupView;
-import io.nexus.api.consensus.Stamps;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.feed.Copies;
-import io.nexus.api.feed.FollowState;
-import io.nexus.api.service.Lookups;
-import io.nexus.api.service.UnitReader;
+import io.nexus.api.peer.Peers;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.Stamps;
+import io.nexus.api.replication.Copies;
+import io.nexus.api.replication.FollowState;
+import io.nexus.api.service.history.UnitReader;
+import io.nexus.api.service.lookup.Lookups;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ClusterChanges;

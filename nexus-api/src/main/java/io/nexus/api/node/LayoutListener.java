@@ -1,7 +1,7 @@
 package io.nexus.api.node;
 
 import io.nexus.api.cluster.Layout;
-import io.nexus.api.feed.FeedListener;
+import io.nexus.api.replication.FeedListener;
 import io.nexus.crdt.Step;
 
 /** Tells the layout of what this node follows. */

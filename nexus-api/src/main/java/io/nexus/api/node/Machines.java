@@ -1,7 +1,7 @@
 package io.nexus.api.node;
 
-import io.nexus.api.consensus.GroupMachines;
-import io.nexus.api.feed.SegmentPuller;
+import io.nexus.api.raft.group.GroupMachines;
+import io.nexus.api.replication.sink.SegmentPuller;
 import io.nexus.statemachine.allocator.SegmentEngine;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.codec.BatchCodec;

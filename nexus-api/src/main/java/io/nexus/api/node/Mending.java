@@ -1,11 +1,10 @@
 package io.nexus.api.node;
 
-import io.nexus.api.consensus.Consensus;
-import io.nexus.api.feed.FeedClient;
-import io.nexus.api.feed.FeedHub;
-import io.nexus.api.feed.FeedListener;
-import io.nexus.api.feed.FeedMetrics;
-import io.nexus.api.feed.WrongCopies;
+import io.nexus.api.replication.FeedListener;
+import io.nexus.api.replication.FeedMetrics;
+import io.nexus.api.replication.WrongCopies;
+import io.nexus.api.replication.sink.FeedClient;
+import io.nexus.api.replication.source.FeedHub;
 import io.nexus.crdt.Step;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

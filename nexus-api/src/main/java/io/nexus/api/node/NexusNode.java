@@ -1,38 +1,38 @@
 package io.nexus.api.node;
 
-import io.nexus.api.audit.AuditEndpoint;
-import io.nexus.api.audit.AuditMetrics;
+import io.nexus.api.admin.audit.AuditEndpoint;
+import io.nexus.api.admin.audit.AuditMetrics;
+import io.nexus.api.admin.recovery.RecoveryEndpoint;
+import io.nexus.api.admin.recovery.RecoveryKeeper;
+import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.cluster.ClusterThreads;
-import io.nexus.api.cluster.DataDirectory;
-import io.nexus.api.cluster.DiskMarks;
-import io.nexus.api.cluster.Entrance;
-import io.nexus.api.cluster.IdentityRefused;
-import io.nexus.api.cluster.JoinOrderFile;
-import io.nexus.api.cluster.JoinRefused;
-import io.nexus.api.cluster.NodeIdentity;
-import io.nexus.api.cluster.PeerServer;
+import io.nexus.api.cluster.bootstrap.Entrance;
+import io.nexus.api.cluster.bootstrap.JoinRefused;
+import io.nexus.api.cluster.bootstrap.PeerServer;
+import io.nexus.api.cluster.identity.DataDirectory;
+import io.nexus.api.cluster.identity.DiskMarks;
+import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.api.cluster.identity.JoinOrderFile;
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
-import io.nexus.api.consensus.ConsensusMetrics;
 import io.nexus.api.consensus.FatalHandler;
-import io.nexus.api.consensus.RaftPort;
-import io.nexus.api.consensus.TermsOnDisk;
-import io.nexus.api.feed.FeedMetrics;
-import io.nexus.api.keyspace.RecordSubtrees;
-import io.nexus.api.keyspace.Subtree;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.ProcessMetrics;
-import io.nexus.api.placement.PlacementMetrics;
-import io.nexus.api.records.RecordMetrics;
-import io.nexus.api.records.RecordScrub;
-import io.nexus.api.records.Records;
-import io.nexus.api.recovery.RecoveryEndpoint;
-import io.nexus.api.recovery.RecoveryFiles;
-import io.nexus.api.recovery.RecoveryKeeper;
-import io.nexus.api.service.StorePoolDirectory;
+import io.nexus.api.raft.log.TermsOnDisk;
+import io.nexus.api.raft.metrics.ConsensusMetrics;
+import io.nexus.api.raft.transport.RaftPort;
+import io.nexus.api.replication.FeedMetrics;
+import io.nexus.api.replication.records.RecordMetrics;
+import io.nexus.api.replication.records.RecordScrub;
+import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
+import io.nexus.api.watch.keyspace.RecordSubtrees;
+import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.NodeStore;
@@ -103,7 +103,7 @@ public final class NexusNode implements AutoCloseable {
     /**
      * Opens the data directory and listens; goes on to enter the cluster in the background. After a failure call close.
      *
-     * @throws io.nexus.api.cluster.IdentityRefused if this process must not start on the data directory
+     * @throws io.nexus.api.cluster.identity.IdentityRefused if this process must not start on the data directory
      * @throws java.io.UncheckedIOException if the data directory cannot be read or written
      * @throws io.nexus.statemachine.storage.StorageFailure if the store cannot be opened
      * @throws IOException if an address is taken

@@ -1,16 +1,16 @@
 package io.nexus.api.node;
 
-import io.nexus.api.audit.AuditEndpoint;
+import io.nexus.api.admin.audit.AuditEndpoint;
+import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.cluster.ClusterThreads;
-import io.nexus.api.cluster.Entrance;
-import io.nexus.api.cluster.NodeIdentity;
-import io.nexus.api.keyspace.Subtree;
+import io.nexus.api.cluster.bootstrap.Entrance;
+import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.metrics.Meters;
-import io.nexus.api.records.Records;
-import io.nexus.api.recovery.RecoveryEndpoint;
-import io.nexus.api.service.StorePoolDirectory;
+import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
+import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.nexus.api.node;
 
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.consensus.GroupView;
+import io.nexus.api.raft.GroupView;
 import io.nexus.api.service.Readiness;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.util.ArrayList;

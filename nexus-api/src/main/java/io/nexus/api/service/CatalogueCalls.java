@@ -1,13 +1,14 @@
 package io.nexus.api.service;
 
-import io.nexus.api.consensus.CommandRouter;
-import io.nexus.api.consensus.Decided;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.Decided;
+import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Submits the meta group's part of a mutating call, so that a retry gets the first outcome. Thread-safe, never blocks. */
-record CatalogueCalls(CommandRouter router, CommandIds ids) {
+public record CatalogueCalls(CommandRouter router, CommandIds ids) {
     private static final int META = 0;
 
     /**
@@ -17,13 +18,14 @@ record CatalogueCalls(CommandRouter router, CommandIds ids) {
      * @param subject the id of the pool, group, ISP or node
      * @param request see {@link Idempotency#once}
      */
-    Call call(String kind, String subject, Idempotency idempotency, long deadlineNanos, @Nullable Object... request) {
+    public Call call(
+            String kind, String subject, Idempotency idempotency, long deadlineNanos, @Nullable Object... request) {
         long commandId = ids.of(kind, subject, idempotency.requestId());
         return command -> router.submit(META, commandId, idempotency.once(router, command, request), deadlineNanos);
     }
 
     /** Every command of a call has the same id. Read the result with {@link PoolCommands#accepted}. */
-    interface Call {
+    public interface Call {
         CompletableFuture<Decided> submit(Command command);
     }
 }

@@ -26,7 +26,7 @@ public final class CommandIds {
      * @param kind of the request: one request id may be used once for each
      * @param requestId null: the caller gave none
      */
-    long of(String kind, String subscriber, @Nullable String requestId) {
+    public long of(String kind, String subscriber, @Nullable String requestId) {
         if (requestId == null) {
             return next();
         }
@@ -41,7 +41,7 @@ public final class CommandIds {
     }
 
     /** The id for the next step of a request, after the step with this id has ended without an effect. */
-    static long after(long commandId) {
+    public static long after(long commandId) {
         return ByteBuffer.wrap(sha256().digest(ByteBuffer.allocate(Long.BYTES)
                         .putLong(commandId)
                         .array()))
@@ -49,7 +49,7 @@ public final class CommandIds {
     }
 
     /** For requests of which a subscriber may make several under one request id: one for each holding. */
-    long ofHolding(String kind, String poolId, Identity owner, @Nullable String requestId) {
+    public long ofHolding(String kind, String poolId, Identity owner, @Nullable String requestId) {
         String which = requestId == null
                 ? kind
                 : String.join(" ", kind, poolId, HexFormat.of().formatHex(owner.duid()), "" + owner.iaid());

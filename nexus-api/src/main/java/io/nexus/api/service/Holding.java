@@ -23,7 +23,7 @@ public record Holding(Allocation allocation, @Nullable PoolEntry pool, String su
     }
 
     /** The same allocation in a response to a request that named this subscriber id. */
-    Holding requestedAs(String id) {
+    public Holding requestedAs(String id) {
         return subscriber.equals(id) ? this : new Holding(allocation, pool, Ids.subscriber(id));
     }
 }

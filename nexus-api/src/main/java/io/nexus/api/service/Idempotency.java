@@ -1,7 +1,8 @@
 package io.nexus.api.service;
 
-import io.nexus.api.consensus.CommandRouter;
 import io.nexus.api.error.Problem;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -49,8 +50,7 @@ public final class Idempotency {
         return id == null ? NONE : new Idempotency(id, Math.min(retryAgeMillis, AGE_MILLIS_MAX), System.nanoTime());
     }
 
-    @Nullable
-    String requestId() {
+    public @Nullable String requestId() {
         return requestId;
     }
 
@@ -59,7 +59,7 @@ public final class Idempotency {
     }
 
     /** True if the caller gave a request id and the engines can store receipts for it. */
-    boolean hasReceipts(CommandRouter router) {
+    public boolean hasReceipts(CommandRouter router) {
         return requestId != null && router.featureLevel() >= FeatureLevel.LEVEL_1;
     }
 
@@ -68,7 +68,7 @@ public final class Idempotency {
      *
      * @param request the values that must be equal in a retry; their {@code toString} must be the same on every node
      */
-    Command once(CommandRouter router, Command command, @Nullable Object... request) {
+    public Command once(CommandRouter router, Command command, @Nullable Object... request) {
         if (router.featureLevel() < FeatureLevel.LEVEL_1) {
             return withAge(router, command);
         }
@@ -83,7 +83,7 @@ public final class Idempotency {
      * Adds the age of a retry to a command. At feature level 0 the engine cannot check it, so this method throws
      * RETRY_EXPIRED for an age beyond the longest window.
      */
-    Command withAge(CommandRouter router, Command command) {
+    public Command withAge(CommandRouter router, Command command) {
         if (!isRetry()) {
             return command;
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Changes in several segments that are one request to the caller, which must not be repeated once a part is done. */
-final class Parts {
+public final class Parts {
     private Parts() {}
 
     /**
@@ -18,7 +18,7 @@ final class Parts {
      *
      * @param parts empty where there was nothing to do any more
      */
-    static <T> CompletableFuture<List<T>> all(List<CompletableFuture<Optional<T>>> parts) {
+    public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<Optional<T>>> parts) {
         List<T> done = new ArrayList<>();
         List<Problem> failures = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);

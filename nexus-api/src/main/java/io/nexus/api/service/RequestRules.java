@@ -2,8 +2,8 @@ package io.nexus.api.service;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.service.Lookups.Demand;
-import io.nexus.api.service.Lookups.PastQuestion;
+import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.lookup.Lookups.PastQuestion;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.AllocType;
@@ -30,7 +30,7 @@ public final class RequestRules {
     private RequestRules() {}
 
     /** As it is kept. */
-    static String subscriber(String id) {
+    public static String subscriber(String id) {
         reject("subscriber_id", Ids.subscriberProblem(id));
         return Ids.subscriber(id);
     }
@@ -42,7 +42,7 @@ public final class RequestRules {
     }
 
     /** Empty means the default space. */
-    static String space(String space) {
+    public static String space(String space) {
         if (space.isEmpty()) {
             return PoolSpec.DEFAULT_SPACE;
         }
@@ -51,7 +51,7 @@ public final class RequestRules {
     }
 
     /** Fails with UPGRADE_REQUIRED for a DUID that a replica at this feature level cannot store. */
-    static Identity identity(String subscriber, String duid, int iaid, int featureLevel) {
+    public static Identity identity(String subscriber, String duid, int iaid, int featureLevel) {
         Identity identity = new Identity(subscriber(subscriber), duid(duid), iaid);
         int required = Duids.requiredFeatureLevel(identity.duid());
         if (required > featureLevel) {
@@ -70,7 +70,7 @@ public final class RequestRules {
         return id;
     }
 
-    static byte[] mac(String text) {
+    public static byte[] mac(String text) {
         return text.isEmpty() ? NONE : value("mac", Macs.parse(text));
     }
 
@@ -78,7 +78,7 @@ public final class RequestRules {
         return text.isEmpty() ? NONE : value("duid", Duids.parse(text));
     }
 
-    static long ttl(long seconds, @Nullable AllocType type) {
+    public static long ttl(long seconds, @Nullable AllocType type) {
         if (seconds < 0 || seconds > PoolRules.TTL_SECONDS_MAX) {
             throw wrong(
                     "ttl_seconds",
@@ -93,7 +93,7 @@ public final class RequestRules {
     }
 
     /** As the domain counts them; 0: any. */
-    static int generation(long generation) {
+    public static int generation(long generation) {
         if (generation < 0 || generation > Integer.MAX_VALUE) {
             throw wrong("generation", "%s was never given to anybody", Long.toUnsignedString(generation));
         }
@@ -101,7 +101,7 @@ public final class RequestRules {
     }
 
     /** Empty: none in particular. */
-    static String gateway(String gateway) {
+    public static String gateway(String gateway) {
         reject("gateway_id", Ids.attachmentProblem(gateway, Attachment.GATEWAY_BYTES_MAX));
         return gateway;
     }
@@ -113,7 +113,7 @@ public final class RequestRules {
     }
 
     /** A length that is asked for; 0: any. */
-    static int length(long length) {
+    public static int length(long length) {
         if (length < 0 || length > Family.IPV6.bits()) {
             throw wrong("prefix_length", "%d is not between 1 and %d", length, Family.IPV6.bits());
         }
@@ -121,7 +121,7 @@ public final class RequestRules {
     }
 
     /** Of a pool of addresses that are shorter than that. */
-    static void length(int length, PoolSpec pool) {
+    public static void length(int length, PoolSpec pool) {
         int longest = pool.cidr().family().bits();
         if (length > longest) {
             throw wrong("prefix_length", "%d is more than the %d bits that pool %s has", length, longest, pool.id());
@@ -129,7 +129,7 @@ public final class RequestRules {
     }
 
     /** How long an offer stands. */
-    static long offerTtl(long seconds, @Nullable AllocType type) {
+    public static long offerTtl(long seconds, @Nullable AllocType type) {
         if (type != null) {
             throw wrong("alloc_type", "an offer has none: give it with the confirm");
         }
@@ -137,7 +137,7 @@ public final class RequestRules {
     }
 
     /** The unit of the pool that is meant; null if the text is empty. */
-    static @Nullable Prefix requested(String ip, PoolSpec pool) {
+    public static @Nullable Prefix requested(String ip, PoolSpec pool) {
         if (ip.isEmpty()) {
             return null;
         }
@@ -159,7 +159,7 @@ public final class RequestRules {
     }
 
     /** The unit of the pool that is meant, which must be given. */
-    static Prefix unit(String ip, PoolSpec pool) {
+    public static Prefix unit(String ip, PoolSpec pool) {
         Prefix unit = requested(ip, pool);
         if (unit == null) {
             throw wrong("ip", "is missing");
@@ -167,7 +167,7 @@ public final class RequestRules {
         return unit;
     }
 
-    static Claimant claimant(Requests.Reserve request) {
+    public static Claimant claimant(Requests.Reserve request) {
         boolean bySubscriber = !request.subscriber().isEmpty();
         boolean byMac = !request.mac().isEmpty();
         boolean byDuid = !request.duid().isEmpty();
@@ -181,12 +181,12 @@ public final class RequestRules {
     }
 
     /** An address or prefix of no particular pool. */
-    static Prefix address(String ip) {
+    public static Prefix address(String ip) {
         return value("ip", AddressText.parseAddressOrPrefix(ip));
     }
 
     /** Of a prefix that several subscribers of the pool may have a part of: nobody has it, and that denies nothing. */
-    static ProblemException tooWide(Prefix asked, PoolSpec pool) {
+    public static ProblemException tooWide(Prefix asked, PoolSpec pool) {
         return Problem.field(
                         "ip",
                         "%s is wider than the /%d that pool %s gives to one subscriber: ask for one of those",
@@ -196,14 +196,14 @@ public final class RequestRules {
                 .exception();
     }
 
-    static PastQuestion past(Requests.Past past) {
+    public static PastQuestion past(Requests.Past past) {
         if (past.fromMillis() < 0 || past.toMillis() <= past.fromMillis()) {
             throw wrong("to_ms", "the time span ends before it begins");
         }
         return new PastQuestion(space(past.space()), address(past.ip()), past.fromMillis(), past.toMillis());
     }
 
-    static Demand demand(Requests.Freshness freshness) {
+    public static Demand demand(Requests.Freshness freshness) {
         Token token = null;
         if (!freshness.token().isEmpty()) {
             token = Token.decode(freshness.token())
@@ -215,18 +215,18 @@ public final class RequestRules {
         return new Demand(token, freshness.maxStalenessMillis(), freshness.owner());
     }
 
-    static <T> T value(String field, Parsed<T> parsed) {
+    public static <T> T value(String field, Parsed<T> parsed) {
         reject(field, parsed.problem());
         return parsed.get();
     }
 
-    static void reject(String field, @Nullable String problem) {
+    public static void reject(String field, @Nullable String problem) {
         if (problem != null) {
             throw wrong(field, "%s", problem);
         }
     }
 
-    static RuntimeException wrong(String field, String format, Object... args) {
+    public static RuntimeException wrong(String field, String format, Object... args) {
         return Problem.field(field, format, args).exception();
     }
 

@@ -200,7 +200,7 @@ public final class Requests {
         }
 
         /** The same request with its metadata in key order, so that its text does not depend on the sender. */
-        NewPool sorted() {
+        public NewPool sorted() {
             return new NewPool(
                     id,
                     cidr,
@@ -216,7 +216,7 @@ public final class Requests {
                     options);
         }
 
-        NewPool withDefaultReplicas() {
+        public NewPool withDefaultReplicas() {
             return new NewPool(
                     id,
                     cidr,

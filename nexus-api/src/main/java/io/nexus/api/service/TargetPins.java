@@ -1,8 +1,10 @@
 package io.nexus.api.service;
 
-import io.nexus.api.consensus.CommandRouter;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.allocation.GroupPorts;
+import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Allocation;
@@ -19,27 +21,27 @@ import java.util.function.ToLongFunction;
  * <p>Pinning must not cost availability. If the Raft group that stores the pin does not answer in half of the remaining
  * time, a first attempt goes on without a pin. A call that states a retry age fails instead.
  */
-record TargetPins(CommandRouter router) {
+public record TargetPins(CommandRouter router) {
     /** Spreads the bits of pool instance and generation before the unit is added. */
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     /** The deadline for a pinning command. */
-    static long deadline(Idempotency idempotency, long deadlineNanos) {
+    public static long deadline(Idempotency idempotency, long deadlineNanos) {
         return idempotency.isRetry() ? deadlineNanos : deadlineNanos - (deadlineNanos - System.nanoTime()) / 2;
     }
 
     /** True if the call may go on without a pin after this failure. */
-    static boolean maySkip(Idempotency idempotency, Problem problem) {
+    public static boolean maySkip(Idempotency idempotency, Problem problem) {
         return !idempotency.isRetry() && StatusTable.row(problem.reason()).retryable();
     }
 
     /** Identifies one allocation; a later allocation of the same address has another key. */
-    static long key(Allocation allocation) {
+    public static long key(Allocation allocation) {
         return ((long) allocation.instance() << 32 | allocation.causalLength()) * GOLDEN_RATIO + allocation.unit();
     }
 
     /** Returns those of the targets that the first attempt had too. */
-    <T> CompletableFuture<List<T>> retain(
+    public <T> CompletableFuture<List<T>> retain(
             int segment,
             long commandId,
             Idempotency idempotency,
@@ -56,7 +58,7 @@ record TargetPins(CommandRouter router) {
     }
 
     /** Returns the values that the first attempt passed. */
-    CompletableFuture<List<Long>> pin(
+    public CompletableFuture<List<Long>> pin(
             int segment, long commandId, Idempotency idempotency, List<Long> values, long deadlineNanos) {
         if (!idempotency.hasReceipts(router)) {
             return CompletableFuture.completedFuture(values);

@@ -1,4 +1,4 @@
-/** The use cases, without wire types: allocate, renew, release, look up, pools, status. Stateless but for bounded caches; any thread; futures instead of blocking. */
+/** Request types, validation and idempotency that all services share. Services are independent of gRPC and HTTP. */
 @NullMarked
 package io.nexus.api.service;
 

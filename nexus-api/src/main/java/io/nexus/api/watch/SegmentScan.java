@@ -1,6 +1,6 @@
 package io.nexus.api.watch;
 
-import io.nexus.api.keyspace.CatalogueSubtrees;
+import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolEntry;

@@ -1,10 +1,10 @@
 package io.nexus.api.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.api.keyspace.ChangeSource;
-import io.nexus.api.keyspace.KeyPath;
-import io.nexus.api.keyspace.Subtree;
 import io.nexus.api.watch.WatchEvent.Cause;
+import io.nexus.api.watch.keyspace.ChangeSource;
+import io.nexus.api.watch.keyspace.KeyPath;
+import io.nexus.api.watch.keyspace.Subtree;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -2,8 +2,8 @@ package io.nexus.api.watch;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.keyspace.CatalogueSubtrees;
-import io.nexus.api.keyspace.KeyPath;
+import io.nexus.api.watch.keyspace.CatalogueSubtrees;
+import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Parsed;

@@ -1,9 +1,9 @@
 package io.nexus.api.watch;
 
-import io.nexus.api.feed.FeedListener;
-import io.nexus.api.keyspace.CatalogueSubtrees;
+import io.nexus.api.replication.FeedListener;
 import io.nexus.api.service.Holding;
-import io.nexus.api.service.PoolDirectory;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;

@@ -2,10 +2,10 @@ package io.nexus.api.watch;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
-import io.nexus.api.keyspace.ChangeSource;
-import io.nexus.api.keyspace.Subtree;
-import io.nexus.api.service.Lookups.AsOf;
+import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.watch.WatchEvent.Cause;
+import io.nexus.api.watch.keyspace.ChangeSource;
+import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.crdt.Cursor;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;

@@ -1,8 +1,8 @@
 package io.nexus.api.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.api.keyspace.KeyPath;
 import io.nexus.api.service.Holding;
+import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;

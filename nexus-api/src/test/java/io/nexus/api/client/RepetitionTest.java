@@ -2,13 +2,13 @@ package io.nexus.api.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.grpc.AllocationEndpoint;
-import io.nexus.api.grpc.ClusterEndpoint;
-import io.nexus.api.grpc.GrpcServer;
-import io.nexus.api.grpc.LoopbackGrpc;
-import io.nexus.api.grpc.PoolEndpoint;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.Wire;
+import io.nexus.api.transport.grpc.AllocationEndpoint;
+import io.nexus.api.transport.grpc.ClusterEndpoint;
+import io.nexus.api.transport.grpc.GrpcServer;
+import io.nexus.api.transport.grpc.LoopbackGrpc;
+import io.nexus.api.transport.grpc.PoolEndpoint;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.CreatePoolRequest;

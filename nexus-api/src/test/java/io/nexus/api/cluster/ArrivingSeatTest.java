@@ -2,6 +2,13 @@ package io.nexus.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.cluster.heartbeat.Freshness;
+import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
+import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.cluster.identity.StoredIdentity;
+import io.nexus.api.cluster.placement.SeatKeeper;
+import io.nexus.api.raft.GroupControl;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;

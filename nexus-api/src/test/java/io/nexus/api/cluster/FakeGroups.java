@@ -1,28 +1,28 @@
 package io.nexus.api.cluster;
 
-import io.nexus.api.consensus.GroupView;
+import io.nexus.api.raft.GroupView;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Groups whose state a test sets. */
-final class FakeGroups implements GroupView {
+public final class FakeGroups implements GroupView {
     private final Map<Integer, GroupState> states = new ConcurrentHashMap<>();
 
-    void leads(int segment, long term, String self, List<String> members) {
+    public void leads(int segment, long term, String self, List<String> members) {
         states.put(segment, new GroupState(segment, true, true, term, self, members, Condition.LIVE));
     }
 
-    void follows(int segment, long term, @Nullable String leader, List<String> members) {
+    public void follows(int segment, long term, @Nullable String leader, List<String> members) {
         states.put(segment, new GroupState(segment, true, false, term, leader, members, Condition.LIVE));
     }
 
-    void installs(int segment) {
+    public void installs(int segment) {
         states.put(segment, new GroupState(segment, true, false, 1, null, List.of(), Condition.INSTALLING));
     }
 
-    void gone(int segment) {
+    public void gone(int segment) {
         states.remove(segment);
     }
 

@@ -20,14 +20,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** A store of positions, and of the plan's row. */
-final class FakeStore implements NodeStore {
+public final class FakeStore implements NodeStore {
     private final Map<Integer, Segment> segments = new ConcurrentHashMap<>();
 
-    void at(int segment, int incarnation, long seq) {
+    public void at(int segment, int incarnation, long seq) {
         segment(segment).position = new Position(segment, incarnation, 1, seq, 1, seq, 0, new Digest(0, 0), 0);
     }
 
-    void planRow(ClusterPlan plan, long seq) {
+    public void planRow(ClusterPlan plan, long seq) {
         segment(0).row = PlanCodec.encode(plan);
         at(0, 1, seq);
     }
@@ -69,7 +69,7 @@ final class FakeStore implements NodeStore {
     @Override
     public void close() {}
 
-    static final class Segment implements SegmentStore {
+    public static final class Segment implements SegmentStore {
         private final int number;
         volatile @Nullable Position position;
         volatile byte @Nullable [] row;

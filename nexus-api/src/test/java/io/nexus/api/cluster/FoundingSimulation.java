@@ -2,6 +2,14 @@ package io.nexus.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.cluster.bootstrap.Founding;
+import io.nexus.api.cluster.bootstrap.FoundingWire;
+import io.nexus.api.cluster.bootstrap.TestTerms;
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.cluster.identity.Stage;
+import io.nexus.api.cluster.identity.StoredIdentity;
+import io.nexus.api.common.PeerAddresses;
+import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.v1.FoundReply;
 import io.nexus.api.peer.v1.FoundRequest;
 import io.nexus.api.peer.v1.HelloReply;
@@ -28,7 +36,7 @@ import java.util.function.Function;
  * Nodes that found a cluster over a network that loses, delays, repeats and reorders, in one thread and from one seed.
  * Processes die at any moment; disks may be lost.
  */
-final class FoundingSimulation {
+public final class FoundingSimulation {
     private final Random random;
     private final List<Machine> machines = new ArrayList<>();
     private final List<Runnable> network = new ArrayList<>();
@@ -37,7 +45,7 @@ final class FoundingSimulation {
     private final Set<String> clusters = new HashSet<>();
     private int lossPercent = 20;
 
-    FoundingSimulation(long seed, int nodes) {
+    public FoundingSimulation(long seed, int nodes) {
         random = new Random(seed);
         List<String> addresses = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
@@ -51,7 +59,7 @@ final class FoundingSimulation {
     }
 
     /** @param wipes how many disks are lost on the way */
-    void chaos(int steps, int wipes) {
+    public void chaos(int steps, int wipes) {
         int left = wipes;
         for (int i = 0; i < steps; i++) {
             int dice = random.nextInt(100);
@@ -72,7 +80,7 @@ final class FoundingSimulation {
     }
 
     /** From now on nothing fails. */
-    void calm() {
+    public void calm() {
         lossPercent = 0;
         machines.forEach(Machine::start);
         for (int i = 0; i < 20_000 && !machines.stream().allMatch(Machine::inForce); i++) {
@@ -81,15 +89,15 @@ final class FoundingSimulation {
         }
     }
 
-    Set<String> clusters() {
+    public Set<String> clusters() {
         return clusters;
     }
 
-    Set<String> clustersInForce() {
+    public Set<String> clustersInForce() {
         return inForce.keySet();
     }
 
-    List<Machine> machines() {
+    public List<Machine> machines() {
         return machines;
     }
 
@@ -169,7 +177,7 @@ final class FoundingSimulation {
     }
 
     /** A host with its disk; the process on it comes and goes. */
-    final class Machine implements FoundingWire {
+    public final class Machine implements FoundingWire {
         final PeerAddresses peers;
         final Map<String, String> plans = new HashMap<>();
         /** Ends the calls that die with the process; does nothing for those that were answered. */
@@ -177,7 +185,7 @@ final class FoundingSimulation {
 
         StoredIdentity disk = blank();
         TurnExecutor thread = new TurnExecutor();
-        Founding founding;
+        public Founding founding;
         boolean up;
 
         Machine(PeerAddresses peers) {
@@ -214,7 +222,7 @@ final class FoundingSimulation {
             disk = blank();
         }
 
-        boolean inForce() {
+        public boolean inForce() {
             return up && disk.stage().inForce();
         }
 

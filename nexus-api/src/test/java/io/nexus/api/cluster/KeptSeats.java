@@ -1,6 +1,13 @@
 package io.nexus.api.cluster;
 
-import io.nexus.api.consensus.Decided;
+import io.nexus.api.cluster.heartbeat.Freshness;
+import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
+import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.cluster.identity.StoredIdentity;
+import io.nexus.api.cluster.placement.SeatKeeper;
+import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.GroupControl;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -15,40 +22,40 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** A {@link SeatKeeper} of one of three nodes, what it knows of the others, and what it had done. */
-abstract class KeptSeats {
-    static final String SELF = "00000000-0000-0000-0000-000000000001";
+public abstract class KeptSeats {
+    public static final String SELF = "00000000-0000-0000-0000-000000000001";
 
-    final FakeStore store = new FakeStore();
-    final FakeGroups groups = new FakeGroups();
-    final TurnExecutor disk = new TurnExecutor();
-    final List<String> done = new ArrayList<>();
-    final List<Command> commands = new ArrayList<>();
-    long now = 1;
-    Outcome outcome = Outcome.Accepted.CHANGED;
-    CompletableFuture<Void> operation = CompletableFuture.completedFuture(null);
+    public final FakeStore store = new FakeStore();
+    public final FakeGroups groups = new FakeGroups();
+    public final TurnExecutor disk = new TurnExecutor();
+    public final List<String> done = new ArrayList<>();
+    public final List<Command> commands = new ArrayList<>();
+    public long now = 1;
+    public Outcome outcome = Outcome.Accepted.CHANGED;
+    public CompletableFuture<Void> operation = CompletableFuture.completedFuture(null);
 
-    final LocalState self = new LocalState(SELF, groups, store, segment -> true, () -> now);
-    final NodeIdentity identity = new NodeIdentity(StoredIdentity.blank(SELF), saved -> {}, () -> {});
-    final PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, () -> now, id -> id);
-    final Freshness freshness = new Freshness(self::position, () -> now);
-    final ClusterPlan founding = TestPlans.plan(SELF, "n0:9002", 3);
-    Layout layout;
-    SeatKeeper keeper;
+    public final LocalState self = new LocalState(SELF, groups, store, segment -> true, () -> now);
+    public final NodeIdentity identity = new NodeIdentity(StoredIdentity.blank(SELF), saved -> {}, () -> {});
+    public final PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, () -> now, id -> id);
+    public final Freshness freshness = new Freshness(self::position, () -> now);
+    public final ClusterPlan founding = TestPlans.plan(SELF, "n0:9002", 3);
+    public Layout layout;
+    public SeatKeeper keeper;
 
     /** The plan gives one segment other seats. */
-    void reseat(int segment, List<String> seats) {
+    public void reseat(int segment, List<String> seats) {
         ClusterPlan plan = layout.current().reseated(segment, before -> seats);
         record(plan, plan.version());
     }
 
-    void founded() {
+    public void founded() {
         identity.replace(founding);
         identity.keepGroups(IntStream.rangeClosed(0, 12).boxed().toList());
         identity.founded();
         create();
     }
 
-    void create() {
+    public void create() {
         layout = new Layout(identity, store.segment(0), Runnable::run);
         keeper = new SeatKeeper(
                 self,
@@ -63,7 +70,7 @@ abstract class KeptSeats {
     }
 
     /** All groups run here but one. */
-    void hostAll(int except) {
+    public void hostAll(int except) {
         for (int segment = 0; segment <= 12; segment++) {
             if (segment != except) {
                 groups.follows(segment, 5, null, founding.seats().get(segment));
@@ -71,17 +78,17 @@ abstract class KeptSeats {
         }
     }
 
-    void record(ClusterPlan plan, long seq) {
+    public void record(ClusterPlan plan, long seq) {
         store.planRow(plan, seq);
     }
 
-    void report(String node, Set<Integer> hosted, Map<Integer, PeerReport.Led> led) {
+    public void report(String node, Set<Integer> hosted, Map<Integer, PeerReport.Led> led) {
         now += TimeUnit.MILLISECONDS.toNanos(1);
         watch.answered(new PeerReport(node, now, hosted, led, Map.of()));
     }
 
     /** The node's copy of a segment that it is a member of. */
-    void reportCopy(String node, int segment, boolean intact) {
+    public void reportCopy(String node, int segment, boolean intact) {
         now += TimeUnit.MILLISECONDS.toNanos(1);
         PeerReport.Copy copy = new PeerReport.Copy(1, 7, intact, null, 1);
         watch.answered(new PeerReport(node, now, Set.of(segment), Map.of(), Map.of(segment, copy)));

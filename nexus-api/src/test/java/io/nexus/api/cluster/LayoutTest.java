@@ -2,6 +2,8 @@ package io.nexus.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;

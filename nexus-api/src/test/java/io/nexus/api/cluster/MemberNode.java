@@ -1,6 +1,20 @@
 package io.nexus.api.cluster;
 
-import io.nexus.api.consensus.Decided;
+import io.nexus.api.cluster.address.PeerChannels;
+import io.nexus.api.cluster.bootstrap.Entrance;
+import io.nexus.api.cluster.bootstrap.FoundingTerms;
+import io.nexus.api.cluster.bootstrap.PeerServer;
+import io.nexus.api.cluster.bootstrap.TestTerms;
+import io.nexus.api.cluster.clock.ClockGuard;
+import io.nexus.api.cluster.clock.LeaseClock;
+import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
+import io.nexus.api.cluster.identity.DataDirectory;
+import io.nexus.api.cluster.identity.DiskMarks;
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.common.PeerAddresses;
+import io.nexus.api.node.Membership;
+import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.GroupControl;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;

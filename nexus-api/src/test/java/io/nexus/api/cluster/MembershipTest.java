@@ -8,6 +8,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nexus.api.cluster.ClusterView.State;
+import io.nexus.api.cluster.bootstrap.FoundingNode;
+import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.v1.ClusterPeerServiceGrpc;
 import io.nexus.api.peer.v1.HeartbeatRequest;
 import io.nexus.statemachine.model.NodeEntry;

@@ -1,5 +1,17 @@
 package io.nexus.api.cluster;
 
+import io.nexus.api.cluster.clock.ClockGuard;
+import io.nexus.api.cluster.clock.LeaseClock;
+import io.nexus.api.cluster.heartbeat.Freshness;
+import io.nexus.api.cluster.heartbeat.HeartbeatAnswers;
+import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
+import io.nexus.api.cluster.heartbeat.Heartbeats;
+import io.nexus.api.cluster.heartbeat.MajorityProof;
+import io.nexus.api.cluster.heartbeat.ObservedCluster;
+import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.cluster.identity.StoredIdentity;
+import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.v1.HeartbeatReply;
 import io.nexus.statemachine.model.NodeEntry;
 import java.time.Instant;

@@ -1,5 +1,8 @@
 package io.nexus.api.cluster;
 
+import io.nexus.api.cluster.bootstrap.FoundingPlan;
+import io.nexus.api.cluster.bootstrap.TestTerms;
+import io.nexus.api.common.PeerAddresses;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;
@@ -7,11 +10,11 @@ import java.util.List;
 import java.util.UUID;
 
 /** Plans as the founder and the meta group would make them. */
-final class TestPlans {
+public final class TestPlans {
     private TestPlans() {}
 
     /** A cluster of so many nodes, the first one given. */
-    static ClusterPlan plan(String nodeId, String address, int nodes) {
+    public static ClusterPlan plan(String nodeId, String address, int nodes) {
         List<NodeEntry> entries =
                 new ArrayList<>(List.of(TestTerms.addresses(address).entry(nodeId)));
         for (int i = 1; i < nodes; i++) {
@@ -25,11 +28,11 @@ final class TestPlans {
                 UUID.nameUUIDFromBytes(new byte[] {1}).toString());
     }
 
-    static NodeEntry entry(String address) {
+    public static NodeEntry entry(String address) {
         return TestTerms.addresses(address).entry(UUID.randomUUID().toString());
     }
 
-    static ClusterPlan next(ClusterPlan plan, List<NodeEntry> nodes, List<List<String>> seats) {
+    public static ClusterPlan next(ClusterPlan plan, List<NodeEntry> nodes, List<List<String>> seats) {
         return new ClusterPlan(
                 plan.version() + 1,
                 plan.clusterId(),
@@ -42,7 +45,7 @@ final class TestPlans {
     }
 
     /** As ReplaceNode does it. */
-    static ClusterPlan replaced(ClusterPlan plan, String oldId, NodeEntry node) {
+    public static ClusterPlan replaced(ClusterPlan plan, String oldId, NodeEntry node) {
         List<NodeEntry> nodes = plan.nodes().stream()
                 .map(entry -> entry.nodeId().equals(oldId) ? node : entry)
                 .toList();

@@ -11,7 +11,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A thread that a test drives by hand: it runs one task when told so, and drops everything when it dies. */
-final class TurnExecutor extends AbstractExecutorService implements ScheduledExecutorService {
+public final class TurnExecutor extends AbstractExecutorService implements ScheduledExecutorService {
     private final List<Runnable> tasks = new ArrayList<>();
     private final List<Runnable> timers = new ArrayList<>();
     private boolean dead;
@@ -26,7 +26,7 @@ final class TurnExecutor extends AbstractExecutorService implements ScheduledExe
         return !tasks.isEmpty();
     }
 
-    boolean hasTimer() {
+    public boolean hasTimer() {
         return !timers.isEmpty();
     }
 
@@ -34,18 +34,18 @@ final class TurnExecutor extends AbstractExecutorService implements ScheduledExe
         tasks.remove(0).run();
     }
 
-    void runAll() {
+    public void runAll() {
         while (hasTask()) {
             runTask();
         }
     }
 
-    void fireTimer() {
+    public void fireTimer() {
         tasks.add(timers.remove(0));
     }
 
     /** Runs everything, then every timer that was set before, once. */
-    void fireTimers() {
+    public void fireTimers() {
         runAll();
         int set = timers.size();
         for (int i = 0; i < set; i++) {

@@ -1,8 +1,8 @@
 package io.nexus.api.local;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.cluster.JoinOrder;
-import io.nexus.api.cluster.JoinOrderFile;
+import io.nexus.api.cluster.identity.JoinOrder;
+import io.nexus.api.cluster.identity.JoinOrderFile;
 import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.node.NexusNode;

@@ -1,7 +1,7 @@
 package io.nexus.api.local;
 
 import io.grpc.Channel;
-import io.nexus.api.cluster.Peers;
+import io.nexus.api.peer.Peers;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

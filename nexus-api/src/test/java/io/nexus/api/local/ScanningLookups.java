@@ -1,9 +1,9 @@
 package io.nexus.api.local;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.Lookups;
-import io.nexus.api.service.PastReader;
-import io.nexus.api.service.UnitReader;
+import io.nexus.api.service.history.PastReader;
+import io.nexus.api.service.history.UnitReader;
+import io.nexus.api.service.lookup.Lookups;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Ids;

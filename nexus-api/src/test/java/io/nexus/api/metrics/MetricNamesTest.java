@@ -2,15 +2,15 @@ package io.nexus.api.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.audit.AuditMetrics;
-import io.nexus.api.consensus.ConsensusMetrics;
+import io.nexus.api.admin.audit.AuditMetrics;
+import io.nexus.api.admin.recovery.RecoveryKeeper;
+import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.docs.DocFile;
-import io.nexus.api.feed.FeedMetrics;
 import io.nexus.api.metrics.MetricNames.Metric;
 import io.nexus.api.metrics.MetricNames.Type;
-import io.nexus.api.placement.PlacementMetrics;
-import io.nexus.api.records.RecordMetrics;
-import io.nexus.api.recovery.RecoveryKeeper;
+import io.nexus.api.raft.metrics.ConsensusMetrics;
+import io.nexus.api.replication.FeedMetrics;
+import io.nexus.api.replication.records.RecordMetrics;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.nexus.api.ratislab;
 
-import io.nexus.api.consensus.DurableReplies;
+import io.nexus.api.raft.workaround.DurableReplies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -22,7 +22,7 @@ class LogFailureTest {
 
     /**
      * A follower becomes a zombie: it says RUNNING and takes nothing. A new process is well. Without our
-     * {@link io.nexus.api.consensus.DurableReplies} its leader may never send it what is missing: Ratis counts entries that
+     * {@link io.nexus.api.raft.workaround.DurableReplies} its leader may never send it what is missing: Ratis counts entries that
      * the old process had in memory only.
      */
     @Test

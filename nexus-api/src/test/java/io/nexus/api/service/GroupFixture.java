@@ -1,9 +1,14 @@
 package io.nexus.api.service;
 
-import io.nexus.api.consensus.CommandRouter;
 import io.nexus.api.local.LocalRouter;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.lookup.GroupReader;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.command.CatalogueCommand.CreateGroup;
@@ -36,15 +41,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** Pools, groups and the service over real engines in one thread; this node may be behind what was decided. */
-final class GroupFixture {
+public final class GroupFixture {
     static final int SEGMENTS = 6;
     private static final long START_MILLIS = 1_790_000_000_000L;
 
-    final AtomicLong clockMillis = new AtomicLong(START_MILLIS);
-    final InMemoryNodeStore store = new InMemoryNodeStore(new NexusIndexRule());
-    final LocalRouter log = new LocalRouter(store, SEGMENTS, clockMillis::get, Runnable::run);
-    final StorePoolDirectory directory = new StorePoolDirectory(store, SEGMENTS);
-    final AllocationService allocations;
+    public final AtomicLong clockMillis = new AtomicLong(START_MILLIS);
+    public final InMemoryNodeStore store = new InMemoryNodeStore(new NexusIndexRule());
+    public final LocalRouter log = new LocalRouter(store, SEGMENTS, clockMillis::get, Runnable::run);
+    public final StorePoolDirectory directory = new StorePoolDirectory(store, SEGMENTS);
+    public final AllocationService allocations;
     private final Deque<Step> unheard = new ArrayDeque<>();
     private final Set<String> confirmed = new HashSet<>();
     private final List<String> wrong = new ArrayList<>();
@@ -52,7 +57,7 @@ final class GroupFixture {
     private int lag;
 
     /** @param around makes of the log what the service calls */
-    GroupFixture(Function<CommandRouter, CommandRouter> around) {
+    public GroupFixture(Function<CommandRouter, CommandRouter> around) {
         for (int segment = 1; segment <= SEGMENTS; segment++) {
             store.segment(segment).commit(Position.start(segment, 1, 1).atLog(1, 0, 0), List.of());
         }
@@ -124,12 +129,12 @@ final class GroupFixture {
         }
     }
 
-    Outcome decide(int segment, Command command) {
+    public Outcome decide(int segment, Command command) {
         return log.submit(segment, lastId++, command, Long.MAX_VALUE).join().outcome();
     }
 
     /** A pool of its segment; the id decides which that is. */
-    PoolEntry pool(String id, String cidr, PoolTerms terms) {
+    public PoolEntry pool(String id, String cidr, PoolTerms terms) {
         PoolSpec spec = new PoolSpec(
                 id, "default", AddressText.parsePrefix(cidr).get(), 32, null, List.of(), List.of(), 0, Map.of(), terms);
         PoolEntry pool = Objects.requireNonNull(((Outcome.Accepted) decide(0, new Command.CreatePool(spec))).pool());
@@ -137,7 +142,7 @@ final class GroupFixture {
         return pool;
     }
 
-    GroupEntry group(String id, String... pools) {
+    public GroupEntry group(String id, String... pools) {
         return ((Outcome.GroupAccepted) decide(0, new CreateGroup(id, List.of(pools)))).group();
     }
 
@@ -159,11 +164,11 @@ final class GroupFixture {
         return found;
     }
 
-    static Requests.Allocate ask(String subscriber, String pool) {
+    public static Requests.Allocate ask(String subscriber, String pool) {
         return new Requests.Allocate(subscriber, pool, "", "", 0, "", 0, null, "");
     }
 
-    static Requests.Release release(String subscriber, String pool, String requestId) {
+    public static Requests.Release release(String subscriber, String pool, String requestId) {
         return new Requests.Release(subscriber, pool, "", "", 0, requestId, 0, "");
     }
 }

@@ -3,7 +3,7 @@ package io.nexus.api.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.api.service.AllocationService.Granted;
+import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;

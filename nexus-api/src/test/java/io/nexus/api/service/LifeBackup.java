@@ -1,5 +1,6 @@
 package io.nexus.api.service;
 
+import io.nexus.api.admin.backup.Restoring;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Restoration.Stage;

@@ -1,7 +1,9 @@
 package io.nexus.api.service;
 
-import io.nexus.api.consensus.CommandRouter;
-import io.nexus.api.consensus.Decided;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.Decided;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolPace;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;

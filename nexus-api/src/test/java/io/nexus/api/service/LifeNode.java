@@ -2,12 +2,26 @@ package io.nexus.api.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.admin.backup.Restoring;
 import io.nexus.api.cluster.SteadyCluster;
-import io.nexus.api.consensus.CommandRouter;
-import io.nexus.api.consensus.GroupView;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.GroupView;
 import io.nexus.api.service.LifeTruth.Has;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.lookup.GroupReader;
+import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.pool.LonePools;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.pool.PoolShrinking;
+import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.Inquiry;
+import io.nexus.api.service.read.StoreReader;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.StepCodec;

@@ -2,9 +2,11 @@ package io.nexus.api.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.consensus.CommandRouter;
 import io.nexus.api.local.LocalRouter;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.LifeTruth.Has;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.read.StoreReader;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.ClusterPlan;

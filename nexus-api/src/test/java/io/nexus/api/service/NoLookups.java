@@ -1,5 +1,7 @@
 package io.nexus.api.service;
 
+import io.nexus.api.service.history.UnitReader;
+import io.nexus.api.service.lookup.Lookups;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.nexus.api.service;
 
-import io.nexus.api.feed.FeedListener;
+import io.nexus.api.replication.FeedListener;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.IntNode;
-import io.nexus.api.keyspace.ChangeSource;
-import io.nexus.api.keyspace.Subtree;
 import io.nexus.api.watch.WatchPart.Fallen;
+import io.nexus.api.watch.keyspace.ChangeSource;
+import io.nexus.api.watch.keyspace.Subtree;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.nexus.api.watch;
 
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.feed.FeedListener;
-import io.nexus.api.keyspace.Subtree;
 import io.nexus.api.metrics.Meters;
-import io.nexus.api.service.StorePoolDirectory;
+import io.nexus.api.replication.FeedListener;
+import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.model.ClusterPlan;

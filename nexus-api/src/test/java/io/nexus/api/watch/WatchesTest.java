@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
-import io.nexus.api.keyspace.ChangeSource;
-import io.nexus.api.keyspace.Subtree;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.watch.WatchEvent.Cause;
 import io.nexus.api.watch.WatchEvent.Resync;
+import io.nexus.api.watch.keyspace.ChangeSource;
+import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.storage.SegmentStore;

@@ -1,6 +1,6 @@
 package io.nexus.cli.backup;
 
-import io.nexus.api.table.CsvLine;
+import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.RestoreConflict;
 import java.io.IOException;
 import java.io.Writer;

@@ -1,8 +1,8 @@
 package io.nexus.cli.bench;
 
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
-import io.nexus.cli.demo.Leftovers;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.Leftovers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;

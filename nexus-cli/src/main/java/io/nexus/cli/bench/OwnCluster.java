@@ -1,8 +1,8 @@
 package io.nexus.cli.bench;
 
 import io.nexus.cli.bench.workload.NodeSwitch;
-import io.nexus.cli.demo.DemoCluster;
-import io.nexus.cli.demo.NodeProcess;
+import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

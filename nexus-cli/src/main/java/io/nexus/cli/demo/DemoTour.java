@@ -10,6 +10,8 @@ import io.nexus.api.v1.LookupByIPRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.ProgressBar;
 import java.io.PrintWriter;

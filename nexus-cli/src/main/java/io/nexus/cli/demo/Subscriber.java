@@ -1,7 +1,7 @@
 package io.nexus.cli.demo;
 
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.nexus.api.table.CsvLine;
+import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;

@@ -3,7 +3,7 @@ package io.nexus.cli.transfer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nexus.api.table.CsvLine;
+import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.Export.Kind;
 import java.io.BufferedReader;

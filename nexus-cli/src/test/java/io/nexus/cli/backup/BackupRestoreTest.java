@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.nexus.api.client.ReadAt;
-import io.nexus.api.service.RecordKind;
+import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.v1.DeleteIspRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.RestoreConflict;

@@ -29,7 +29,7 @@ import io.nexus.api.v1.SubscriberConfig;
 import io.nexus.api.v1.SubscriberSession;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.api.v1.WhoHadResponse;
-import io.nexus.cli.demo.InnerNode;
+import io.nexus.cli.local.InnerNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.workload.Plan;
 import io.nexus.cli.bench.workload.Watching;
 import io.nexus.cli.bench.workload.Workloads;
-import io.nexus.cli.demo.InnerNode;
+import io.nexus.cli.local.InnerNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.nexus.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.cli.ExitCode;
 import io.nexus.cli.NexusCommand;
-import io.nexus.cli.demo.InnerNode;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.InnerNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,6 +3,7 @@ package io.nexus.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.cli.bench.workload.Workloads;
+import io.nexus.cli.command.bench.BenchCommand;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;

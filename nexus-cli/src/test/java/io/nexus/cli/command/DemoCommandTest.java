@@ -2,6 +2,7 @@ package io.nexus.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.cli.command.cluster.DemoCommand;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

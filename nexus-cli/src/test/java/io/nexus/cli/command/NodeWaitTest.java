@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.cli.command.cluster.NodeWait;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nexus.cli.ExitCode;
 import io.nexus.cli.NexusCommand;
-import io.nexus.cli.demo.InnerNode;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.InnerNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

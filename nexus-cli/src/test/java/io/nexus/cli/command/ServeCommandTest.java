@@ -2,9 +2,10 @@ package io.nexus.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.IdentityRefused;
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
+import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.cli.command.cluster.ServeCommand;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.statemachine.storage.StorageFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;

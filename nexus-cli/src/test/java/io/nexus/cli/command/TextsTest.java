@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.AsOf;
 import io.nexus.api.v1.LookupResponse;
+import io.nexus.cli.command.option.NodeNames;
+import io.nexus.cli.command.option.Texts;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.cli.command.cluster.TokenCommand;
 import org.junit.jupiter.api.Test;
 
 class TokenCommandTest {

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nexus.api.config.ConfigKey;
 import io.nexus.api.config.ConfigLoader;
-import io.nexus.cli.ExitCode;
 import io.nexus.cli.NexusCommand;
+import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

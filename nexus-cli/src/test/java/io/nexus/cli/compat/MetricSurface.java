@@ -1,12 +1,12 @@
 package io.nexus.cli.compat;
 
-import io.nexus.api.audit.AuditMetrics;
-import io.nexus.api.consensus.ConsensusMetrics;
-import io.nexus.api.feed.FeedMetrics;
+import io.nexus.api.admin.audit.AuditMetrics;
+import io.nexus.api.admin.recovery.RecoveryKeeper;
+import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.placement.PlacementMetrics;
-import io.nexus.api.records.RecordMetrics;
-import io.nexus.api.recovery.RecoveryKeeper;
+import io.nexus.api.raft.metrics.ConsensusMetrics;
+import io.nexus.api.replication.FeedMetrics;
+import io.nexus.api.replication.records.RecordMetrics;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -9,7 +9,7 @@ import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Isp;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.PutIspRequest;
-import io.nexus.cli.demo.DemoCluster;
+import io.nexus.cli.local.DemoCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

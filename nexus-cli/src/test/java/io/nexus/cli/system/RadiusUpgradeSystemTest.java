@@ -9,8 +9,8 @@ import static io.nexus.cli.system.RadiusLine.SESSION;
 import static io.nexus.cli.system.RadiusLine.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.cli.demo.DemoCluster;
-import io.nexus.cli.demo.NodeProcess;
+import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.RadiusLab.Pool;
 import io.nexus.cli.system.lab.Operator;
 import java.io.IOException;

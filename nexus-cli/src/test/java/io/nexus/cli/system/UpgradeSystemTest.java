@@ -2,9 +2,9 @@ package io.nexus.cli.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.cli.ExitCode;
-import io.nexus.cli.demo.DemoCluster;
-import io.nexus.cli.demo.NodeProcess;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.lab.Operator;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.nexus.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.nexus.api.table.CsvLine;
+import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.HoldPolicy;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * What of Ratis' contract is the same whatever is stored: batches are proposed by this JVM alone, reads do not go
  * through Ratis, nobody has a say in the order of the log, and the node hears of leaders and of a log that failed.
  */
-abstract class LogOnlyStateMachine implements StateMachine, StateMachine.EventApi, StateMachine.LeaderEventApi {
+public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.EventApi, StateMachine.LeaderEventApi {
     private final int segment;
     private final GroupHooks hooks;
     private final LifeCycle lifeCycle = new LifeCycle(getClass().getSimpleName());

@@ -2,9 +2,9 @@ package io.nexus.cli.bench.baseline;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
 import io.nexus.cli.bench.report.ReportJson;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProtoJson;
 import java.io.IOException;
 import java.nio.file.Files;

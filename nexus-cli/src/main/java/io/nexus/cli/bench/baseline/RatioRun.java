@@ -1,7 +1,5 @@
 package io.nexus.cli.bench.baseline;
 
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
 import io.nexus.cli.bench.BenchRun;
 import io.nexus.cli.bench.OwnCluster;
 import io.nexus.cli.bench.fleet.Carriage;
@@ -16,7 +14,9 @@ import io.nexus.cli.bench.rivals.Echo;
 import io.nexus.cli.bench.workload.Plan;
 import io.nexus.cli.bench.workload.Watching;
 import io.nexus.cli.bench.workload.Workloads;
-import io.nexus.cli.demo.Leftovers;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.Leftovers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

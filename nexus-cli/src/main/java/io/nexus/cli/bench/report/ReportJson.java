@@ -1,8 +1,8 @@
 package io.nexus.cli.bench.report;
 
-import io.nexus.cli.Version;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.Pace;
+import io.nexus.cli.common.Version;
 import io.nexus.cli.output.ProtoJson;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.nexus.cli.bench.rivals;
 
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
 import io.nexus.cli.bench.fleet.Carriage;
 import io.nexus.cli.bench.load.Bounds;
 import io.nexus.cli.bench.load.Job;
@@ -9,7 +7,9 @@ import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.LoadRun;
 import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.bench.workload.Watching;
-import io.nexus.cli.demo.Leftovers;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.Leftovers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

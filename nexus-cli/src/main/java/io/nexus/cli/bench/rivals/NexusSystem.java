@@ -1,8 +1,5 @@
 package io.nexus.cli.bench.rivals;
 
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
-import io.nexus.cli.Version;
 import io.nexus.cli.bench.OwnCluster;
 import io.nexus.cli.bench.fleet.BenchPools;
 import io.nexus.cli.bench.fleet.Carriage;
@@ -11,6 +8,9 @@ import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.verify.PoolBook;
 import io.nexus.cli.bench.verify.Verdict;
 import io.nexus.cli.bench.workload.SingleCalls;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Version;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

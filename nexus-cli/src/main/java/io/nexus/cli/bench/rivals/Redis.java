@@ -1,8 +1,8 @@
 package io.nexus.cli.bench.rivals;
 
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
 import io.nexus.cli.bench.load.Job;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,5 @@
 package io.nexus.cli.bench.workload;
 
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
 import io.nexus.cli.bench.fleet.BenchPools;
 import io.nexus.cli.bench.fleet.CpuClock;
 import io.nexus.cli.bench.fleet.Fleet;
@@ -14,6 +12,8 @@ import io.nexus.cli.bench.load.NotedTicket;
 import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.verify.PoolBook;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

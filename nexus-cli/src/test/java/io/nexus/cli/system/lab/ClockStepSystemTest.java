@@ -8,7 +8,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.cli.demo.DemoCluster;
+import io.nexus.cli.local.DemoCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

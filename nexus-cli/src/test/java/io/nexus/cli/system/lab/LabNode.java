@@ -1,7 +1,7 @@
 package io.nexus.cli.system.lab;
 
-import io.nexus.cli.demo.DemoCluster;
-import io.nexus.cli.demo.NodeProcess;
+import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;

@@ -9,7 +9,7 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.SubscriberConfig;
-import io.nexus.cli.demo.DemoCluster;
+import io.nexus.cli.local.DemoCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.nexus.cli.system.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.cli.ExitCode;
+import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -30,7 +30,7 @@ record BrokenBuild(String name, String module, String source, String right, Stri
     static final BrokenBuild STALE_OWNER = new BrokenBuild(
             "answers as owner without proof",
             "nexus-api",
-            "io/nexus/api/service/ConfirmedReader.java",
+            "io/nexus/api/service/read/ConfirmedReader.java",
             "? proof.confirm(segment)",
             "? CompletableFuture.completedFuture(true)");
 

@@ -2,8 +2,8 @@ package io.nexus.cli.system.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.cli.CommandFailure;
-import io.nexus.cli.ExitCode;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.system.lab.Ability;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.nemesis.Fault.Act;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
-import io.nexus.cli.demo.DemoCluster;
-import io.nexus.cli.demo.NodeProcess;
+import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.FreePorts;
 import io.nexus.cli.system.lab.Operator;
 import java.nio.file.Path;

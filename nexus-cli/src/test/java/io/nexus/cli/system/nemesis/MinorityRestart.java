@@ -13,7 +13,7 @@ import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.StatusResponse;
-import io.nexus.cli.demo.DemoCluster;
+import io.nexus.cli.local.DemoCluster;
 import io.nexus.cli.system.lab.LabNode;
 import java.time.Duration;
 import java.util.ArrayList;

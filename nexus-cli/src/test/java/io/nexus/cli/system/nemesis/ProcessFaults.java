@@ -6,7 +6,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.LookupResponse;
-import io.nexus.cli.demo.NodeProcess;
+import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.nemesis.Fault.Act;
 import io.nexus.cli.system.nemesis.Fault.Layer;

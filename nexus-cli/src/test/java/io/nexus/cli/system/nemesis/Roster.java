@@ -6,7 +6,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.MoveStatus;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
-import io.nexus.cli.ExitCode;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.lab.Operator.Typed;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.nexus.cli.system.nemesis;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.StatusResponse;
-import io.nexus.cli.demo.DemoCluster;
-import io.nexus.cli.demo.NodeProcess;
+import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
 import java.time.Duration;

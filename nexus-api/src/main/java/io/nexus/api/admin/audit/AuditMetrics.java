@@ -1,0 +1,59 @@
+package io.nexus.api.admin.audit;
+
+import static java.util.Map.entry;
+
+import com.codahale.metrics.Counter;
+import io.nexus.api.metrics.Meters;
+import io.nexus.statemachine.audit.Violation.Kind;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** What audits count. Thread-safe. */
+public final class AuditMetrics {
+    private static final String VIOLATIONS = "nexus_invariant_violations_total";
+    private static final String AUDITS = "nexus_audits_total";
+    private static final String ROWS = "nexus_audited_rows_total";
+    private static final String MENDED = "nexus_index_entries_mended_total";
+
+    /** Metric name to help text. */
+    public static final Map<String, String> HELP = Map.ofEntries(
+            entry(VIOLATIONS, "Invariant violations found by audits, by kind; alert if above 0"),
+            entry(AUDITS, "Completed replica audits"),
+            entry(ROWS, "Rows audited"),
+            entry(MENDED, "Subscriber index entries repaired"));
+
+    private final Map<Kind, Counter> violations = new EnumMap<>(Kind.class);
+    private final Counter audits;
+    private final Counter rows;
+    private final Counter mended;
+
+    /** All kinds are there from the start, at 0: nobody has to know them to watch them. */
+    public AuditMetrics(Meters meters) {
+        for (Kind kind : Kind.values()) {
+            violations.put(kind, meters.counter(VIOLATIONS, "kind", name(kind)));
+        }
+        audits = meters.counter(AUDITS);
+        rows = meters.counter(ROWS);
+        mended = meters.counter(MENDED);
+    }
+
+    static String name(Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    void audited(long read, Map<Kind, Long> found) {
+        audits.inc();
+        rows.inc(read);
+        found.forEach((kind, count) -> {
+            Counter counter = violations.get(kind);
+            if (counter != null) {
+                counter.inc(count);
+            }
+        });
+    }
+
+    void mended(long entries) {
+        mended.inc(entries);
+    }
+}

@@ -1,0 +1,181 @@
+package io.nexus.api.admin.audit;
+
+import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.peer.Peers;
+import io.nexus.api.replication.ReadPace;
+import io.nexus.api.replication.source.FeedHub;
+import io.nexus.api.v1.AuditRequest;
+import io.nexus.api.v1.AuditResponse;
+import io.nexus.api.v1.AuditServiceGrpc;
+import io.nexus.api.v1.DigestsRequest;
+import io.nexus.api.v1.DigestsResponse;
+import io.nexus.api.v1.SegmentAudit;
+import io.nexus.api.v1.VerifyReport;
+import io.nexus.api.v1.VerifyResponse;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.storage.NodeStore;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Audits on demand: this node's copies, or those of all nodes at once. Blocks its callers; whoever hangs up ends what he
+ * asked for, because it runs in the context of his call.
+ */
+public final class ClusterAudit {
+    /** Faster than the scrub, since somebody waits; slow enough for those who are served meanwhile. */
+    private static final long BYTES_PER_SECOND = 64L << 20;
+
+    private static final long DIGESTS_SECONDS = 5;
+    private static final long AUDIT_MINUTES = 60;
+
+    private final Ports ports;
+    private final OwnDigests digests;
+
+    /** What audits work with. */
+    public record Ports(Auditor auditor, NodeStore store, FeedHub hub, ClusterView cluster, Peers peers) {}
+
+    public ClusterAudit(Ports ports) {
+        this.ports = ports;
+        this.digests = new OwnDigests(
+                ports.cluster.selfId(),
+                this::streams,
+                segment -> ports.store.segment(segment).position(),
+                ports.hub::digestAt);
+    }
+
+    private int streams() {
+        return ports.cluster.plan().groupCount();
+    }
+
+    DigestsResponse digests(DigestsRequest request) {
+        return digests.answer(request);
+    }
+
+    /** The segments that were asked for, or all; throws IllegalArgumentException for one that there is not. */
+    List<Integer> segments(Collection<Integer> wanted) {
+        for (int segment : wanted) {
+            if (segment < 0 || segment >= streams()) {
+                throw new IllegalArgumentException(
+                        "there is no segment " + Integer.toUnsignedString(segment) + ": 0 to " + (streams() - 1));
+            }
+        }
+        return wanted.isEmpty()
+                ? IntStream.range(0, streams()).boxed().toList()
+                : wanted.stream().distinct().sorted().toList();
+    }
+
+    /** Audits this node's copies one after the other. */
+    void auditHere(Collection<Integer> segments, Consumer<SegmentAudit> each) {
+        Context caller = Context.current();
+        ReadPace reading = new ReadPace(BYTES_PER_SECOND);
+        IntConsumer pace = bytes -> {
+            reading.accept(bytes);
+            if (caller.isCancelled()) {
+                throw new CancellationException("nobody waits for it any more");
+            }
+        };
+        for (int segment : segments) {
+            Audit audit = ports.auditor.audit(segment, pace);
+            if (audit != null) {
+                each.accept(AuditWire.audit(ports.cluster.selfId(), segment, audit));
+            }
+        }
+    }
+
+    /**
+     * Audits all nodes and compares their copies.
+     *
+     * @param executor runs the audits of the nodes side by side
+     * @param out hears of each step, on several threads, one at a time
+     */
+    void verify(Collection<Integer> segments, Executor executor, Consumer<VerifyResponse> out) {
+        long since = System.nanoTime();
+        List<NodeEntry> nodes = ports.cluster.plan().nodes();
+        VerifyRun run = new VerifyRun(nodes, segments, out);
+        List<CompletableFuture<Void>> audits = new ArrayList<>();
+        Context caller = Context.current();
+        for (NodeEntry node : nodes) {
+            audits.add(CompletableFuture.runAsync(caller.wrap(() -> auditNode(node, segments, run)), executor));
+        }
+        CompletableFuture.allOf(audits.toArray(CompletableFuture[]::new)).join();
+        compareCopies(run, segments);
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+        VerifyReport report = run.report(millis);
+        out.accept(VerifyResponse.newBuilder().setReport(report).build());
+    }
+
+    private void auditNode(NodeEntry node, Collection<Integer> segments, VerifyRun run) {
+        if (node.nodeId().equals(ports.cluster.selfId())) {
+            auditHere(segments, run::audited);
+            run.finished(node);
+            return;
+        }
+        Channel channel = ports.peers.bulk(node.nodeId());
+        if (channel == null) {
+            run.notReached(node, "it is not in the roster any more");
+            return;
+        }
+        AuditRequest request =
+                AuditRequest.newBuilder().addAllSegments(segments).build();
+        try {
+            var answers = AuditServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(AUDIT_MINUTES, TimeUnit.MINUTES)
+                    .audit(request);
+            while (answers.hasNext()) {
+                AuditResponse answer = answers.next();
+                run.audited(answer.getAudit());
+            }
+            run.finished(node);
+        } catch (StatusRuntimeException e) {
+            run.notReached(node, text(e));
+        }
+    }
+
+    private void compareCopies(VerifyRun run, Collection<Integer> segments) {
+        Map<String, Function<DigestsRequest, DigestsResponse>> reached = new TreeMap<>();
+        for (NodeEntry node : run.reached()) {
+            Channel channel = ports.peers.live(node.nodeId());
+            if (node.nodeId().equals(ports.cluster.selfId())) {
+                reached.put(node.nodeId(), this::digests);
+            } else if (channel != null) {
+                reached.put(node.nodeId(), question -> ask(node, channel, question, run));
+            }
+        }
+        CopyComparisons comparisons = new CopyComparisons(reached, segments);
+        comparisons.run();
+        run.compared(comparisons);
+    }
+
+    private static DigestsResponse ask(NodeEntry node, Channel channel, DigestsRequest question, VerifyRun run) {
+        try {
+            return AuditServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(DIGESTS_SECONDS, TimeUnit.SECONDS)
+                    .digests(question);
+        } catch (StatusRuntimeException e) {
+            run.notReached(node, text(e));
+            return DigestsResponse.getDefaultInstance();
+        }
+    }
+
+    private static String text(StatusRuntimeException failure) {
+        Status status = failure.getStatus();
+        String said = status.getDescription();
+        String what = said == null ? status.getCode().name() : said;
+        return status.getCode() == Status.Code.UNAVAILABLE ? "it does not answer: " + what : what;
+    }
+}

@@ -1,0 +1,129 @@
+package io.nexus.api.admin.audit;
+
+import io.nexus.api.v1.CopyComparison;
+import io.nexus.api.v1.CopyDigest;
+import io.nexus.api.v1.NotCompared;
+import io.nexus.api.v1.SegmentAudit;
+import io.nexus.api.v1.VerifyProgress;
+import io.nexus.api.v1.VerifyReport;
+import io.nexus.api.v1.VerifyResponse;
+import io.nexus.statemachine.model.NodeEntry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** What a verification has heard so far, and the report that it becomes. Thread-safe. */
+final class VerifyRun {
+    private static final int ALL = -1;
+
+    private final List<NodeEntry> nodes;
+    private final Collection<Integer> segments;
+    private final Consumer<VerifyResponse> out;
+    private final List<SegmentAudit> audits = new ArrayList<>();
+    private final List<CopyComparison> comparisons = new ArrayList<>();
+    private final List<NotCompared> missing = new ArrayList<>();
+    private final Set<String> finished = new TreeSet<>();
+    private final Map<String, String> unreached = new HashMap<>();
+    private long rows;
+
+    VerifyRun(List<NodeEntry> nodes, Collection<Integer> segments, Consumer<VerifyResponse> out) {
+        this.nodes = nodes;
+        this.segments = segments;
+        this.out = out;
+    }
+
+    synchronized void audited(SegmentAudit audit) {
+        audits.add(audit);
+        rows += audit.getRows();
+        out.accept(VerifyResponse.newBuilder()
+                .setProgress(VerifyProgress.newBuilder()
+                        .setAuditsDone(audits.size())
+                        .setAudits(nodes.size() * segments.size())
+                        .setRows(rows)
+                        .setNodeId(audit.getNodeId())
+                        .setSegment(audit.getSegment()))
+                .build());
+    }
+
+    synchronized void finished(NodeEntry node) {
+        finished.add(node.nodeId());
+        Set<Integer> read = audits.stream()
+                .filter(audit -> audit.getNodeId().equals(node.nodeId()))
+                .map(SegmentAudit::getSegment)
+                .collect(Collectors.toSet());
+        segments.stream()
+                .filter(segment -> !read.contains(segment))
+                .forEach(segment -> missing(node, segment, "it has no copy of the segment"));
+    }
+
+    synchronized void notReached(NodeEntry node, String reason) {
+        finished.remove(node.nodeId());
+        if (unreached.putIfAbsent(node.nodeId(), reason) == null) {
+            missing(node, ALL, reason);
+        }
+    }
+
+    private void missing(NodeEntry node, int segment, String reason) {
+        missing.add(NotCompared.newBuilder()
+                .setNodeId(node.nodeId())
+                .setNodeName(node.name())
+                .setSegment(segment)
+                .setReason(reason)
+                .build());
+    }
+
+    /** The nodes whose copies were read. */
+    synchronized List<NodeEntry> reached() {
+        return nodes.stream().filter(node -> finished.contains(node.nodeId())).toList();
+    }
+
+    synchronized void compared(CopyComparisons all) {
+        comparisons.addAll(all.compared());
+        all.open().forEach((segment, last) -> {
+            Set<String> silent = last.getCopiesList().stream()
+                    .filter(copy -> copy.getDigest().isEmpty())
+                    .map(CopyDigest::getNodeId)
+                    .collect(Collectors.toSet());
+            nodes.stream()
+                    .filter(node -> finished.contains(node.nodeId()))
+                    .filter(node -> silent.contains(node.nodeId()))
+                    .forEach(node -> missing(
+                            node,
+                            segment,
+                            "it does not know the digest at " + last.getIncarnation() + "." + last.getSeq()
+                                    + ", where the copies could have been compared"));
+        });
+    }
+
+    synchronized VerifyReport report(long millis) {
+        audits.sort(Comparator.comparingInt(SegmentAudit::getSegment).thenComparing(SegmentAudit::getNodeId));
+        long violations =
+                audits.stream().mapToLong(SegmentAudit::getViolationCount).sum();
+        boolean equal = comparisons.stream().allMatch(CopyComparison::getEqual);
+        return VerifyReport.newBuilder()
+                .setClean(violations == 0 && equal)
+                .setComplete(missing.isEmpty())
+                .addAllAudits(audits)
+                .addAllComparisons(comparisons)
+                .addAllNotCompared(missing)
+                .setNodes(finished.size())
+                .setSegments(segments.size())
+                .setRows(rows)
+                .setBytes(audits.stream().mapToLong(SegmentAudit::getBytes).sum())
+                .setIndexEntries(
+                        audits.stream().mapToLong(SegmentAudit::getIndexEntries).sum())
+                .setAllocatorUnits(audits.stream()
+                        .mapToLong(SegmentAudit::getAllocatorUnits)
+                        .sum())
+                .setViolations(violations)
+                .setMillis(millis)
+                .build();
+    }
+}

@@ -1,0 +1,204 @@
+package io.nexus.api.admin.backup;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.error.GrpcErrors;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.ProblemException;
+import io.nexus.api.error.Problems;
+import io.nexus.api.replication.records.RecordSum;
+import io.nexus.api.replication.records.Records;
+import io.nexus.api.v1.BackupServiceGrpc;
+import io.nexus.api.v1.DescribeBackupRequest;
+import io.nexus.api.v1.DescribeBackupResponse;
+import io.nexus.api.v1.ReadRecordsRequest;
+import io.nexus.api.v1.ReadSegmentRequest;
+import io.nexus.api.v1.RecordRows;
+import io.nexus.api.v1.SegmentRows;
+import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.Digest;
+import io.nexus.crdt.Position;
+import io.nexus.crdt.PositionCodec;
+import io.nexus.crdt.RowChange;
+import io.nexus.crdt.records.RecordSnapshot;
+import io.nexus.crdt.records.Revision;
+import io.nexus.crdt.records.RevisionCodec;
+import io.nexus.crdt.records.VersionVector;
+import io.nexus.statemachine.catalogue.CatalogueKeys;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+
+/**
+ * {@code nexus.v1.BackupService}. At most {@value #READERS} segments are read at one time, each from a snapshot that is
+ * held for {@value SlowReader#MINUTES_MAX} minutes at most: it keeps the store from tidying up.
+ */
+public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase implements AutoCloseable {
+    private static final int READERS = 2;
+    private static final int PAGE_BYTES = 64 << 10;
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
+
+    private final NodeStore store;
+    private final ClusterView cluster;
+    private final Records records;
+    private final ThreadPoolExecutor readers = new ThreadPoolExecutor(
+            0, READERS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> new Thread(task, "backup"));
+    private final IntPredicate intact;
+
+    /**
+     * @param cluster without an id while the node is in none
+     * @param intact false for a segment whose copy here is suspect or being replaced: it is not given away
+     */
+    public BackupEndpoint(NodeStore store, ClusterView cluster, IntPredicate intact, Records records) {
+        this.intact = intact;
+        this.store = store;
+        this.cluster = cluster;
+        this.records = records;
+    }
+
+    /** The last one; the first one is the meta group's. */
+    private int segments() {
+        return cluster.plan().groupCount() - 1;
+    }
+
+    @Override
+    public void describeBackup(DescribeBackupRequest request, StreamObserver<DescribeBackupResponse> observer) {
+        int[] pools = {0};
+        store.segment(0).scan(CatalogueKeys.prefix(CatalogueKeys.ENTRY), (key, value) -> pools[0]++);
+        DescribeBackupResponse.Builder response = DescribeBackupResponse.newBuilder()
+                .setClusterId(cluster.plan().clusterId())
+                .setNodeId(cluster.selfId())
+                .setSegments(segments())
+                .setFeatureLevel(cluster.plan().featureLevel())
+                .setPools(pools[0]);
+        for (int segment = 0; segment <= segments(); segment++) {
+            long age = cluster.stalenessMillis(segment); // before the position: what is read is at least of then
+            Position position = store.segment(segment).position();
+            if (position != null) {
+                response.addPositions(ByteString.copyFrom(PositionCodec.encode(position)))
+                        .addAgesMs(age);
+            }
+        }
+        observer.onNext(response.build());
+        observer.onCompleted();
+    }
+
+    @Override
+    public void readSegment(ReadSegmentRequest request, StreamObserver<SegmentRows> observer) {
+        ServerCallStreamObserver<SegmentRows> out = (ServerCallStreamObserver<SegmentRows>) observer;
+        int segment = request.getSegment();
+        if (segment > segments()) {
+            out.onError(GrpcErrors.of(Problem.field("segment", "the last segment is %d", segments())));
+            return;
+        }
+        start(out, () -> read(segment, out));
+    }
+
+    @Override
+    public void readRecords(ReadRecordsRequest request, StreamObserver<RecordRows> observer) {
+        ServerCallStreamObserver<RecordRows> out = (ServerCallStreamObserver<RecordRows>) observer;
+        start(out, () -> read(out));
+    }
+
+    /** @param read blocks until the caller has everything */
+    private void start(ServerCallStreamObserver<?> out, Runnable read) {
+        out.setOnCancelHandler(() -> {});
+        try {
+            readers.execute(() -> {
+                try {
+                    read.run();
+                    out.onCompleted();
+                } catch (SlowReader.HungUp e) {
+                    return; // nobody listens any more
+                } catch (RuntimeException e) {
+                    out.onError(GrpcErrors.of(Problems.of(e)));
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            out.onError(GrpcErrors.of(
+                    Problem.retry(Reason.OVERLOADED, RETRY_AFTER, "%d segments are being read already", READERS)));
+        }
+    }
+
+    private void read(int segment, ServerCallStreamObserver<SegmentRows> out) {
+        long age = cluster.stalenessMillis(segment);
+        try (StoreSnapshot snapshot =
+                intact.test(segment) ? store.segment(segment).snapshot() : null) {
+            if (snapshot == null) {
+                throw Problem.retry(
+                                Reason.STALE_READ,
+                                RETRY_AFTER,
+                                "this node's copy of segment %d is not complete: ask another node",
+                                segment)
+                        .exception();
+            }
+            SlowReader<SegmentRows> reader = new SlowReader<>(
+                    out, rows -> SegmentRows.newBuilder().setRows(rows).build());
+            snapshot.scan(new byte[0], (key, value) -> reader.add(new RowChange(key.clone(), value.clone())));
+            reader.end(SegmentRows.newBuilder()
+                    .setPosition(ByteString.copyFrom(PositionCodec.encode(snapshot.position())))
+                    .setAgeMs(age)
+                    .build());
+        }
+    }
+
+    /** Without what only replicas need: tombstones, and which writes a writer had seen. */
+    private void read(ServerCallStreamObserver<RecordRows> out) {
+        records.freshness().requireComplete();
+        long age = records.freshness().stalenessMillis();
+        try (RecordSnapshot snapshot = records.snapshot()) {
+            SlowReader<RecordRows> reader = new SlowReader<>(
+                    out, rows -> RecordRows.newBuilder().setRows(rows).build());
+            Digest digest = Digest.ZERO;
+            RecordSum sum = new RecordSum();
+            RecordSnapshot.Cursor cursor = snapshot.all();
+            for (List<Revision> page = cursor.next(PAGE_BYTES); !page.isEmpty(); page = cursor.next(PAGE_BYTES)) {
+                for (Revision revision : page) {
+                    sum.add(revision);
+                    if (revision.live()) {
+                        byte[] key = revision.key().getBytes(StandardCharsets.UTF_8);
+                        byte[] value = RevisionCodec.encode(revision.withContext(VersionVector.EMPTY));
+                        digest = digest.plus(Digest.of(key, value));
+                        reader.add(new RowChange(key, value));
+                    }
+                }
+            }
+            if (!sum.isThatOf(snapshot.state())) {
+                throw damaged();
+            }
+            reader.end(RecordRows.newBuilder()
+                    .setDigest(ByteString.copyFrom(ByteBuffer.allocate(16)
+                            .putLong(digest.hi())
+                            .putLong(digest.lo())
+                            .array()))
+                    .setAgeMs(age)
+                    .build());
+        } catch (CorruptBytes e) {
+            throw damaged();
+        }
+    }
+
+    private static ProblemException damaged() {
+        return Problem.of(
+                        Reason.STALE_READ,
+                        "the records on this node's disk are not what was written: back up another node, and see"
+                                + " 'Records that changed on a disk' in docs/RECOVERY.md")
+                .exception();
+    }
+
+    @Override
+    public void close() {
+        readers.shutdownNow();
+    }
+}

@@ -1,0 +1,241 @@
+package io.nexus.api.admin.backup;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.error.GrpcErrors;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.record.RecordService;
+import io.nexus.api.v1.RestoreCatalogueRequest;
+import io.nexus.api.v1.RestoreCatalogueResponse;
+import io.nexus.api.v1.RestoreConflict;
+import io.nexus.api.v1.RestorePoolRequest;
+import io.nexus.api.v1.RestorePoolResponse;
+import io.nexus.api.v1.RestoreRecordsRequest;
+import io.nexus.api.v1.RestoreRecordsResponse;
+import io.nexus.api.v1.RestoreRowsRequest;
+import io.nexus.api.v1.RestoreRowsResponse;
+import io.nexus.api.v1.RestoreServiceGrpc;
+import io.nexus.api.v1.RestoreStage;
+import io.nexus.crdt.RowChange;
+import io.nexus.crdt.records.Revision;
+import io.nexus.crdt.records.RevisionCodec;
+import io.nexus.statemachine.codec.GroupEntryCodec;
+import io.nexus.statemachine.codec.IspEntryCodec;
+import io.nexus.statemachine.codec.PoolEntryCodec;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.rows.CountersRow;
+import io.nexus.statemachine.rows.SeatRow;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** {@code nexus.v1.RestoreService}. Never blocks; a call lasts {@value #SECONDS_MAX} seconds at most. */
+public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImplBase {
+    private static final int ROWS_MAX = 500;
+    private static final int SECONDS_MAX = 20;
+    private static final CountersRow NO_COUNTERS = new CountersRow(0, 0, 0, 0, 0);
+
+    private final Restoring pools;
+    private final RestoringCatalogue catalogue;
+    private final RestoringRecords records;
+
+    public RestoreEndpoint(Restoring pools, RestoringCatalogue catalogue, RestoringRecords records) {
+        this.pools = pools;
+        this.catalogue = catalogue;
+        this.records = records;
+    }
+
+    @Override
+    public void restorePool(RestorePoolRequest request, StreamObserver<RestorePoolResponse> observer) {
+        answer(
+                observer,
+                () -> pools.pool(
+                        new Restoring.Backed(
+                                request.getOrigin(),
+                                request.getBackup(),
+                                pool(request.getPool()),
+                                request.getCounters().isEmpty()
+                                        ? NO_COUNTERS
+                                        : read("counters", request.getCounters(), CountersRow::decode),
+                                historyFrom(request.getHistoryFromMs()),
+                                request.getEnded()),
+                        request.getMustBeNew()
+                                ? request.getRepeated()
+                                        ? Restoring.Demand.NEW_BUT_FOR_A_REPETITION
+                                        : Restoring.Demand.NEW
+                                : Restoring.Demand.NONE,
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline()),
+                RestoreEndpoint::response);
+    }
+
+    private static long historyFrom(long millis) {
+        if (millis < 0) {
+            throw Problem.field("history_from_ms", "must not be negative: %d", millis)
+                    .exception();
+        }
+        return millis;
+    }
+
+    private static RestorePoolResponse response(Restoring.Placed placed) {
+        Restoration restoration = placed.restoration();
+        return RestorePoolResponse.newBuilder()
+                .setPool(ByteString.copyFrom(PoolEntryCodec.encode(placed.entry())))
+                .setDiffers(placed.differs())
+                .setStage(RestoreStage.forNumber(restoration.stage().ordinal()))
+                .setEntered(restoration.entered())
+                .setLeftOut(restoration.leftOut())
+                .build();
+    }
+
+    @Override
+    public void restoreRows(RestoreRowsRequest request, StreamObserver<RestoreRowsResponse> observer) {
+        answer(
+                observer,
+                () -> {
+                    requireFew("rows", request.getRowsCount());
+                    List<RowChange> rows = request.getRowsList().stream()
+                            .map(row -> new RowChange(
+                                    row.getKey().toByteArray(), row.getValue().toByteArray()))
+                            .toList();
+                    return pools.rows(
+                            new Restoring.Share(request.getBackup(), pool(request.getFrom()), pool(request.getPool())),
+                            request.getFirst(),
+                            rows,
+                            stage(request.getThen()),
+                            deadline());
+                },
+                entered -> RestoreRowsResponse.newBuilder()
+                        .setEntered(entered.entered())
+                        .addAllConflicts(conflicts(entered.conflicts()))
+                        .build());
+    }
+
+    private static Restoration.Stage stage(RestoreStage stage) {
+        if (stage == RestoreStage.UNRECOGNIZED) {
+            throw Problem.field("then", "is no stage of a restore").exception();
+        }
+        return Restoration.Stage.values()[stage.getNumber()];
+    }
+
+    @Override
+    public void restoreCatalogue(RestoreCatalogueRequest request, StreamObserver<RestoreCatalogueResponse> observer) {
+        answer(
+                observer,
+                () -> {
+                    requireFew("claims", request.getClaimsCount());
+                    return request.getClaimsOf().isEmpty()
+                            ? catalogue.groupsAndIsps(
+                                    all("groups", request.getGroupsList(), GroupEntryCodec::decode),
+                                    all("isps", request.getIspsList(), IspEntryCodec::decode),
+                                    Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                                    deadline())
+                            : catalogue.claims(
+                                    request.getClaimsOf(),
+                                    request.getClaimsList().stream()
+                                            .map(claim -> read("claims", claim, SeatRow::decode)
+                                                    .claimed())
+                                            .toList(),
+                                    deadline());
+                },
+                conflicts -> RestoreCatalogueResponse.newBuilder()
+                        .addAllConflicts(conflicts(conflicts))
+                        .build());
+    }
+
+    @Override
+    public void restoreRecords(RestoreRecordsRequest request, StreamObserver<RestoreRecordsResponse> observer) {
+        answer(
+                observer,
+                () -> {
+                    requireFew("records", request.getRecordsCount());
+                    return records.restore(
+                            request.getBackup(),
+                            request.getRecordsList().stream()
+                                    .map(record -> read("records", record, RestoreEndpoint::revision))
+                                    .toList(),
+                            request.getComplete(),
+                            request.getAgain(),
+                            deadline());
+                },
+                restored -> RestoreRecordsResponse.newBuilder()
+                        .setKnown(restored.known())
+                        .setRestored(restored.count())
+                        .addAllConflicts(conflicts(restored.conflicts()))
+                        .build());
+    }
+
+    /* --------------- reading and answering --------------- */
+
+    private static void requireFew(String field, int count) {
+        if (count > ROWS_MAX) {
+            throw Problem.field(field, "at most %d at once", ROWS_MAX).exception();
+        }
+    }
+
+    private static Revision revision(byte[] bytes) {
+        Revision revision = RevisionCodec.decode(bytes);
+        var unused = RecordService.view(revision); // fails where it is none of a record that exists
+        return revision;
+    }
+
+    private static PoolEntry pool(ByteString bytes) {
+        return read("pool", bytes, value -> PoolEntryCodec.decode(ByteBuffer.wrap(value)));
+    }
+
+    private static <T> List<T> all(String field, List<ByteString> values, Function<ByteBuffer, T> decode) {
+        return values.stream()
+                .map(each -> read(field, each, value -> decode.apply(ByteBuffer.wrap(value))))
+                .toList();
+    }
+
+    private static <T> T read(String field, ByteString bytes, Function<byte[], T> decode) {
+        try {
+            return decode.apply(bytes.toByteArray());
+        } catch (RuntimeException e) {
+            throw Problem.field(field, "is not what a backup has there: %s", String.valueOf(e.getMessage()))
+                    .exception();
+        }
+    }
+
+    private static List<RestoreConflict> conflicts(List<Restoring.Conflict> conflicts) {
+        return conflicts.stream()
+                .map(conflict -> RestoreConflict.newBuilder()
+                        .setWhat(conflict.what())
+                        .setSubscriberId(conflict.subscriber())
+                        .setWhy(conflict.why())
+                        .build())
+                .toList();
+    }
+
+    private static long deadline() {
+        return System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
+    }
+
+    private static <T, R> void answer(
+            StreamObserver<R> observer, Supplier<CompletableFuture<T>> call, Function<T, R> response) {
+        CompletableFuture<T> future;
+        try {
+            future = call.get();
+        } catch (RuntimeException e) {
+            future = CompletableFuture.failedFuture(e);
+        }
+        var unused = future.handle((@Nullable T value, @Nullable Throwable failure) -> {
+            if (value == null || failure != null) {
+                observer.onError(
+                        GrpcErrors.of(Problems.of(failure == null ? new IllegalStateException("no answer") : failure)));
+            } else {
+                observer.onNext(response.apply(value));
+                observer.onCompleted();
+            }
+            return value;
+        });
+    }
+}

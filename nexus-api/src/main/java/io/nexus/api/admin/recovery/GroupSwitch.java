@@ -1,0 +1,131 @@
+package io.nexus.api.admin.recovery;
+
+import io.nexus.api.admin.recovery.replay.LogSummary;
+import io.nexus.api.admin.recovery.replay.NodeLogs;
+import io.nexus.api.admin.recovery.replay.ScratchCopy;
+import io.nexus.api.admin.recovery.replay.StagedCopies;
+import io.nexus.api.raft.log.RaftLogFiles;
+import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.storage.SegmentStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The disk work on one node when a recovery replaces a segment's Raft group: it keeps the old log, saves the allocations
+ * that only this log holds, and installs the staged copy. For one thread; blocks on disk.
+ */
+final class GroupSwitch {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSwitch.class);
+    private static final int META = 0;
+
+    private final RecoveryPorts ports;
+    private final NodeLogs logs;
+    private final StagedCopies staged;
+    /** For each segment, the incarnation for which {@link #cleanUp} last ran. */
+    private final Map<Integer, Integer> cleaned = new HashMap<>();
+
+    GroupSwitch(RecoveryPorts ports) {
+        this.ports = ports;
+        this.logs = new NodeLogs(ports.raftDirectory(), ports.files());
+        this.staged = new StagedCopies(ports.files());
+    }
+
+    /** Runs before the groups older than this incarnation are deleted. They must stop even if this fails. */
+    void retireLogs(int segment, int incarnation) {
+        try {
+            logs.retireBefore(segment, incarnation);
+        } catch (IOException | RuntimeException e) {
+            LOG.atError().addKeyValue("segment", segment).setCause(e).log("cannot keep the log of a replaced group");
+        }
+    }
+
+    /**
+     * Writes the allocations in the tail of a retired log to {@link LatePages}, unless the recovery replayed that tail.
+     * Runs while the segment has no writer, before the rows move on. A failure must not keep the rows from moving on.
+     */
+    void saveRetiredTails(int segment) {
+        try {
+            for (Map.Entry<Integer, RaftLogFiles> each : logs.retired(segment).entrySet()) {
+                if (segment != META) {
+                    saveTail(segment, each.getKey(), each.getValue());
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the node is stopping", e);
+        } catch (IOException | RuntimeException e) {
+            LOG.atError().addKeyValue("segment", segment).setCause(e).log("cannot replay the log of a replaced group");
+        }
+    }
+
+    private void saveTail(int segment, int incarnation, RaftLogFiles log) throws IOException, InterruptedException {
+        Position stored = ports.store().segment(segment).position();
+        Position rows = stored == null ? ports.genesis().apply(segment) : stored;
+        LogSummary summary = LogSummary.read(incarnation, log.firstIndex(), log::read);
+        if (summary == null || !summary.extendsRows(rows) || wasReplayed(segment, summary)) {
+            return;
+        }
+        try (ScratchCopy copy = copyOwnRows(rows)) {
+            copy.replay(summary, log::read, summary.lastIndex());
+            LatePages pages = LatePages.ofLog(ports.files(), copy.position());
+            copy.allocationsAfter(rows, found -> pages.add(found, ports.selfId()));
+            pages.end();
+            LOG.atInfo()
+                    .addKeyValue("segment", segment)
+                    .addKeyValue("allocations", pages.count())
+                    .log("saved the allocations in the log tail of a replaced group");
+        }
+    }
+
+    private ScratchCopy copyOwnRows(Position rows) throws IOException, InterruptedException {
+        if (rows.seq() == 0) {
+            return ScratchCopy.of(ports.files().newScratchDirectory(), rows, () -> null);
+        }
+        String clusterId = ports.layout().current().clusterId();
+        try (CopyRows own = CopyRows.open(ports.selfId(), rows.stream(), clusterId, ports.peers(), ports.store())) {
+            return ScratchCopy.of(ports.files().newScratchDirectory(), rows, own::next);
+        }
+    }
+
+    /** True if this node took part in the recovery, and the recovered rows include the last entry of its log. */
+    private boolean wasReplayed(int segment, LogSummary log) {
+        Incarnation decided = ports.incarnations().of(segment);
+        return decided != null
+                && decided.parent().term() == log.lastTerm()
+                && decided.parent().index() >= log.lastIndex()
+                && Unsettled.kept(ports.files(), segment).contains(Unsettled.Rebuilt.as(decided));
+    }
+
+    /** Runs while the segment has no writer, before the new group is created. */
+    void installStagedCopy(int segment) {
+        Incarnation decided = ports.incarnations().of(segment);
+        try {
+            if (decided != null) {
+                staged.install(decided, ports.store().segment(segment), ports.listener());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Deletes the retired logs and staged copies that the durable rows have made obsolete. */
+    void cleanUp(int segment) {
+        SegmentStore rows = ports.store().segment(segment);
+        Position durable = rows.flushedPosition();
+        try {
+            if (durable != null && durable.incarnation() > cleaned.getOrDefault(segment, 1)) {
+                cleaned.put(segment, durable.incarnation());
+                logs.deleteRetiredBefore(segment, durable.incarnation());
+                staged.deleteUpTo(segment, durable.incarnation());
+            }
+        } catch (IOException e) {
+            LOG.atWarn().addKeyValue("segment", segment).setCause(e).log("cannot delete obsolete recovery files");
+        }
+    }
+}

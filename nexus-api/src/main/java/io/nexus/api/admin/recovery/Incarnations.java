@@ -1,0 +1,82 @@
+package io.nexus.api.admin.recovery;
+
+import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.catalogue.CatalogueKeys;
+import io.nexus.statemachine.codec.IncarnationCodec;
+import io.nexus.statemachine.codec.PlanCodec;
+import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.storage.SegmentStore;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the segments of this cluster go on that were rebuilt, and who begins the lone ones, as far as this node knows: from
+ * the catalogue, and for the meta group also from what this node agreed to itself. Thread-safe; reads the store again when
+ * it changed.
+ */
+public final class Incarnations {
+    private static final int META = 0;
+
+    private final SegmentStore catalogue;
+    private final RecoveryFiles files;
+    private Map<Integer, Incarnation> known = Map.of();
+    private @Nullable Position readAt;
+
+    /** @param catalogue the store of segment 0 */
+    public Incarnations(SegmentStore catalogue, RecoveryFiles files) {
+        this.catalogue = catalogue;
+        this.files = files;
+    }
+
+    /** Null for a segment that was never rebuilt. */
+    public synchronized @Nullable Incarnation of(int segment) {
+        Position position = catalogue.position();
+        if (position != null && !position.equals(readAt)) {
+            readAt = position;
+            known = read();
+        }
+        Incarnation decided = known.get(segment);
+        Incarnation agreed = segment == META ? files.meta() : null;
+        boolean newer = agreed != null && (decided == null || agreed.number() > decided.number());
+        return newer ? agreed : decided;
+    }
+
+    /** The incarnation that the segment's group should be of: 1 for one that was never rebuilt. */
+    public int number(int segment) {
+        Incarnation newest = of(segment);
+        return newest == null ? 1 : newest.number();
+    }
+
+    /**
+     * True if the stored catalogue is of this incarnation of the meta group and assigns the node a replica in it. A node
+     * can know of an incarnation before it has its rows, and its plan then still lists the members of the replaced group.
+     * Blocks on disk.
+     */
+    boolean assignsMetaReplica(int incarnation, String nodeId) {
+        Position position = catalogue.position();
+        byte[] plan =
+                position == null || position.incarnation() != incarnation ? null : catalogue.get(CatalogueKeys.plan());
+        return plan != null
+                && PlanCodec.decode(ByteBuffer.wrap(plan)).seats().get(META).contains(nodeId);
+    }
+
+    /** Id of the node that makes the first group of a lone segment; null for the others. Blocks on disk. */
+    @Nullable
+    String founder(int segment) {
+        byte[] row = catalogue.get(CatalogueKeys.founder(segment));
+        return row == null ? null : new String(row, StandardCharsets.UTF_8);
+    }
+
+    private Map<Integer, Incarnation> read() {
+        Map<Integer, Incarnation> read = new HashMap<>();
+        catalogue.scan(CatalogueKeys.prefix(CatalogueKeys.INCARNATION), (key, value) -> {
+            Incarnation incarnation = IncarnationCodec.decode(ByteBuffer.wrap(value.clone()));
+            read.put(incarnation.segment(), incarnation);
+        });
+        return read;
+    }
+}

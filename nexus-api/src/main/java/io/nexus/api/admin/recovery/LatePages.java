@@ -1,0 +1,116 @@
+package io.nexus.api.admin.recovery;
+
+import io.nexus.api.admin.recovery.replay.OrphanSearch;
+import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.model.Incarnation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Allocations that only this node's copy held when it left an incarnation, in files of some thousand each, until they are
+ * settled. Each page is settled by itself. For one thread; blocks on disk.
+ */
+final class LatePages {
+    private static final int LINES_IN_PAGE = 2_000;
+    private static final String LOG_SERIES = "-log";
+    private static final Pattern NAME =
+            Pattern.compile("segment-(\\d+)-left-incarnation-(\\d+)-(\\p{XDigit}{16})(-log)?-page-(\\d+)\\.jsonl");
+
+    private final RecoveryFiles files;
+    private final Position left;
+    private final String series;
+    private final StringBuilder lines = new StringBuilder();
+    private int count;
+
+    /** @param left where the copy was */
+    LatePages(RecoveryFiles files, Position left) {
+        this(files, left, "");
+    }
+
+    private LatePages(RecoveryFiles files, Position left, String series) {
+        this.files = files;
+        this.left = left;
+        this.series = series;
+    }
+
+    /** Pages for the allocations in a log tail, beside those for the rows. */
+    static LatePages ofLog(RecoveryFiles files, Position left) {
+        return new LatePages(files, left, LOG_SERIES);
+    }
+
+    /**
+     * One that waits.
+     *
+     * @param incarnation that the copy was of; another one may have had the same number
+     */
+    record Page(Path file, int segment, int incarnation, long nonce, boolean ofLog, int number) {
+        /** False as long as this node has heard of nothing but what the copy was of. */
+        boolean isBefore(Incarnation now) {
+            return now.number() > incarnation || (now.number() == incarnation && now.nonce() != nonce);
+        }
+
+        Map<OrphanSearch.Found, CopyFound> read() throws IOException {
+            return Unsettled.read(Files.readString(file));
+        }
+    }
+
+    void add(OrphanSearch.Found found, String foundOn) {
+        lines.append(Unsettled.line(found, foundOn));
+        count++;
+        if (count % LINES_IN_PAGE == 0) {
+            write();
+        }
+    }
+
+    /** Durable on return. */
+    void end() {
+        if (!lines.isEmpty()) {
+            write();
+        }
+    }
+
+    int count() {
+        return count;
+    }
+
+    private void write() {
+        int page = (count + LINES_IN_PAGE - 1) / LINES_IN_PAGE;
+        files.write(
+                "segment-" + left.stream() + "-left-incarnation-" + left.incarnation() + "-"
+                        + HexFormat.of().toHexDigits(left.nonce()) + series + "-page-" + page + ".jsonl",
+                lines.toString().getBytes(StandardCharsets.UTF_8));
+        lines.setLength(0);
+    }
+
+    static List<Page> waiting(RecoveryFiles files) {
+        try (Stream<Path> all = Files.exists(files.directory()) ? Files.list(files.directory()) : Stream.empty()) {
+            return all.map(file -> NAME.matcher(file.getFileName().toString()))
+                    .filter(Matcher::matches)
+                    .map(name -> new Page(
+                            files.directory().resolve(name.group()),
+                            Integer.parseInt(name.group(1)),
+                            Integer.parseInt(name.group(2)),
+                            HexFormat.fromHexDigitsToLong(name.group(3)),
+                            name.group(4) != null,
+                            Integer.parseInt(name.group(5))))
+                    // A log tail is newer than the rows, and its current allocations precede its ended ones.
+                    .sorted(Comparator.comparing((Page page) -> !page.ofLog())
+                            .thenComparingInt(Page::number)
+                            .thenComparing(Page::file))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + files.directory(), e);
+        }
+    }
+}

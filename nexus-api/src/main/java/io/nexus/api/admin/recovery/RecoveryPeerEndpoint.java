@@ -1,0 +1,120 @@
+package io.nexus.api.admin.recovery;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.admin.recovery.replay.NodeLogs;
+import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.api.cluster.Layout;
+import io.nexus.api.raft.LogEntry;
+import io.nexus.api.v1.AgreeMetaReply;
+import io.nexus.api.v1.AgreeMetaRequest;
+import io.nexus.api.v1.DescribeLogsReply;
+import io.nexus.api.v1.DescribeLogsRequest;
+import io.nexus.api.v1.FoundPage;
+import io.nexus.api.v1.InspectReply;
+import io.nexus.api.v1.InspectRequest;
+import io.nexus.api.v1.KeepFoundReply;
+import io.nexus.api.v1.ReadLogReply;
+import io.nexus.api.v1.ReadLogRequest;
+import io.nexus.api.v1.RecoveryPeerServiceGrpc;
+import io.nexus.api.v1.TellFoundRequest;
+import io.nexus.statemachine.codec.IncarnationCodec;
+import io.nexus.statemachine.model.Incarnation;
+import java.io.IOException;
+
+/** Answers a node on which an operator asked for a recovery. Blocks on disk: served by the threads of the peer port. */
+final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerServiceImplBase {
+    private final Layout layout;
+    private final Inspection inspection;
+    private final RecoveryFiles files;
+    private final NodeLogs logs;
+
+    RecoveryPeerEndpoint(RecoveryPorts ports) {
+        this.layout = ports.layout();
+        this.inspection = new Inspection(ports);
+        this.files = ports.files();
+        this.logs = new NodeLogs(ports.raftDirectory(), files);
+    }
+
+    @Override
+    public void inspect(InspectRequest request, StreamObserver<InspectReply> observer) {
+        answer(request.getClusterId(), observer, () -> inspection.look(request));
+    }
+
+    @Override
+    public void agreeMeta(AgreeMetaRequest request, StreamObserver<AgreeMetaReply> observer) {
+        answer(request.getClusterId(), observer, () -> {
+            Incarnation next = IncarnationCodec.decode(request.getIncarnation().asReadOnlyByteBuffer());
+            String refusal = files.agree(next);
+            return AgreeMetaReply.newBuilder()
+                    .setRefusal(refusal == null ? "" : refusal)
+                    .build();
+        });
+    }
+
+    @Override
+    public void keepFound(FoundPage page, StreamObserver<KeepFoundReply> observer) {
+        answer(page.getClusterId(), observer, () -> {
+            Unsettled.keep(files, page);
+            return KeepFoundReply.getDefaultInstance();
+        });
+    }
+
+    @Override
+    public void tellFound(TellFoundRequest request, StreamObserver<FoundPage> observer) {
+        answer(
+                request.getClusterId(),
+                observer,
+                () -> Unsettled.page(
+                        files,
+                        new Unsettled.Rebuilt(request.getSegment(), request.getIncarnation(), request.getNonce()),
+                        request.getPage()));
+    }
+
+    @Override
+    public void describeLogs(DescribeLogsRequest request, StreamObserver<DescribeLogsReply> observer) {
+        answer(request.getClusterId(), observer, () -> {
+            DescribeLogsReply.Builder reply = DescribeLogsReply.newBuilder();
+            logs.summaries(request.getSegment()).forEach(log -> reply.addLogs(log.toMessage()));
+            return reply.build();
+        });
+    }
+
+    @Override
+    public void readLog(ReadLogRequest request, StreamObserver<ReadLogReply> observer) {
+        answer(request.getClusterId(), observer, () -> {
+            ReadLogReply.Builder reply = ReadLogReply.newBuilder();
+            for (LogEntry entry :
+                    logs.reader(request.getSegment(), request.getIncarnation()).read(request.getFromIndex())) {
+                reply.addEntriesBuilder()
+                        .setTerm(entry.term())
+                        .setIndex(entry.index())
+                        .setBatch(entry.batch());
+            }
+            return reply.build();
+        });
+    }
+
+    @FunctionalInterface
+    private interface Work<T> {
+        T get() throws IOException;
+    }
+
+    private <T> void answer(String clusterId, StreamObserver<T> observer, Work<T> work) {
+        if (!clusterId.equals(layout.current().clusterId())) {
+            observer.onError(Status.FAILED_PRECONDITION
+                    .withDescription("this node belongs to another cluster")
+                    .asRuntimeException());
+            return;
+        }
+        T reply;
+        try {
+            reply = work.get();
+        } catch (IOException | RuntimeException e) {
+            observer.onError(Status.INTERNAL.withDescription(String.valueOf(e)).asRuntimeException());
+            return;
+        }
+        observer.onNext(reply);
+        observer.onCompleted();
+    }
+}

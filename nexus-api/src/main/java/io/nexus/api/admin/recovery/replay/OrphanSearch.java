@@ -1,0 +1,91 @@
+package io.nexus.api.admin.recovery.replay;
+
+import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.crdt.RowChange;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Orphan;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which allocations one copy has that another has not: both are read once, in key order, side by side. Memory only for
+ * what differs.
+ */
+public final class OrphanSearch {
+    private final CopyRows theirs;
+    private final CopyRows ours;
+    private final Predicate<AllocationRow> ofHistory;
+    private final List<Found> found = new ArrayList<>();
+
+    /** An allocation that the other copy does not have, or for less time, or that somebody else has there. */
+    public record Found(Orphan orphan, Identity owner) {}
+
+    private OrphanSearch(CopyRows theirs, CopyRows ours, Predicate<AllocationRow> ofHistory) {
+        this.theirs = theirs;
+        this.ours = ours;
+        this.ofHistory = ofHistory;
+    }
+
+    /**
+     * Blocks until both are read.
+     *
+     * @param theirs the copy that may have more
+     * @param ours the one that is gone on from
+     * @param ofHistory true for a row that our history went through too: if it is not there now, it has ended since
+     */
+    public static List<Found> in(CopyRows theirs, CopyRows ours, Predicate<AllocationRow> ofHistory)
+            throws IOException, InterruptedException {
+        OrphanSearch search = new OrphanSearch(theirs, ours, ofHistory);
+        search.run();
+        return search.found;
+    }
+
+    private void run() throws IOException, InterruptedException {
+        RowChange their = allocation(theirs);
+        RowChange our = allocation(ours);
+        while (their != null) {
+            int order = our == null ? -1 : Arrays.compareUnsigned(their.key(), our.key());
+            if (order > 0) {
+                our = allocation(ours);
+                continue;
+            }
+            look(their, order == 0 ? our : null);
+            their = allocation(theirs);
+        }
+    }
+
+    private void look(RowChange their, @Nullable RowChange our) {
+        byte[] value = Objects.requireNonNull(their.value());
+        if (!(UnitRow.decode(value) instanceof AllocationRow row)) {
+            return;
+        }
+        if (!isIn(our == null ? null : our.value(), row) && !ofHistory.test(row)) {
+            Orphan orphan = new Orphan(RowKeys.instance(their.key()), RowKeys.unit(their.key()), value);
+            found.add(new Found(orphan, row.owner()));
+        }
+    }
+
+    /** True if its owner has that there too, for as long as he was told. */
+    public static boolean isIn(byte @Nullable [] other, AllocationRow row) {
+        return other != null
+                && UnitRow.decode(other) instanceof AllocationRow known
+                && known.owner().equals(row.owner())
+                && !row.outlasts(known);
+    }
+
+    private static @Nullable RowChange allocation(CopyRows rows) throws IOException, InterruptedException {
+        RowChange row = rows.next();
+        while (row != null && !RowKeys.isAllocation(row.key())) {
+            row = rows.next();
+        }
+        return row;
+    }
+}

@@ -1,0 +1,103 @@
+package io.nexus.api.admin.recovery.replay;
+
+import io.nexus.api.admin.recovery.CopyFound;
+import io.nexus.crdt.Position;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how recovery uses the Raft logs of the survivors. Pure.
+ *
+ * <p>The rows of the source are committed. A log that holds a different entry at their index lost to another leader, so
+ * none of its later entries was ever committed or acknowledged. Among the logs that continue the rows, the most up to
+ * date one (by last term, then last index, as in a Raft election) is replayed. Any other log that continues the rows
+ * with different entries may still be the one that the lost replicas committed.
+ *
+ * @param replayed the tail that becomes part of the segment; null if no log has commands beyond the rows
+ * @param conflicting the tails whose allocations are adopted afterwards
+ * @param losses one sentence for each log with entries that recovery cannot use
+ */
+public record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> losses) {
+    public static final TailPlan NONE = new TailPlan(null, List.of(), List.of());
+
+    private static final Comparator<Tail> UP_TO_DATE = Comparator.comparingInt((Tail tail) -> tail.log.incarnation())
+            .thenComparingLong(tail -> tail.log.lastTerm())
+            .thenComparingLong(tail -> tail.log.lastIndex());
+
+    /** The entries of one node's log, from an index to its end. */
+    public record Tail(CopyFound node, LogSummary log, long firstIndex) {}
+
+    public static TailPlan of(Position rows, List<CopyFound> copies) {
+        List<Tail> candidates = new ArrayList<>();
+        List<String> losses = new ArrayList<>();
+        for (CopyFound copy : copies) {
+            List<LogSummary> logs = copy.logs();
+            if (logs == null) {
+                addUnreadLoss(copy, rows, losses);
+            } else if (!isOfAnotherHistory(copy, rows)) {
+                logs.forEach(log -> classify(copy, log, rows, candidates, losses));
+            }
+        }
+        candidates.sort(UP_TO_DATE.reversed());
+        List<Tail> distinct = new ArrayList<>();
+        for (Tail candidate : candidates) {
+            if (distinct.stream().noneMatch(better -> better.log.covers(candidate.log))) {
+                distinct.add(candidate);
+            }
+        }
+        if (distinct.isEmpty()) {
+            return new TailPlan(null, List.of(), losses);
+        }
+        Tail best = distinct.get(0);
+        List<Tail> conflicting = distinct.stream()
+                .skip(1)
+                .map(other -> afterCommonPrefix(other, best))
+                .filter(other -> other.log.lastCommand() >= other.firstIndex)
+                .toList();
+        return new TailPlan(best.log.extendsRows(rows) ? best : null, conflicting, losses);
+    }
+
+    /** Two recoveries that did not know of each other can have used one incarnation number. */
+    private static boolean isOfAnotherHistory(CopyFound copy, Position rows) {
+        Position own = copy.position();
+        return own != null && own.incarnation() == rows.incarnation() && own.nonce() != rows.nonce();
+    }
+
+    private static void classify(
+            CopyFound copy, LogSummary log, Position rows, List<Tail> candidates, List<String> losses) {
+        if (log.continues(rows)) {
+            candidates.add(new Tail(copy, log, log.indexAfter(rows)));
+            if (log.incarnation() == copy.hosted() && log.lastIndex() < copy.logEnd()) {
+                losses.add("the log of " + copy.name() + " cannot be read after entry " + log.lastIndex());
+            }
+            return;
+        }
+        boolean startsLater = log.incarnation() == rows.incarnation() && log.firstIndex() > rows.index();
+        if ((startsLater || log.incarnation() > rows.incarnation()) && log.lastCommand() >= 0) {
+            losses.add("entries " + log.firstIndex() + " to " + log.lastIndex() + " in the log of " + copy.name()
+                    + " cannot be replayed: no survivor has the rows that precede them");
+        }
+    }
+
+    private static void addUnreadLoss(CopyFound copy, Position rows, List<String> losses) {
+        Position own = Objects.requireNonNullElse(copy.position(), Position.start(rows.stream(), 1, 0));
+        long applied = own.incarnation() < copy.hosted() ? -1 : own.index();
+        if (copy.reachable() && copy.logEnd() > applied) {
+            losses.add("the log of " + copy.name() + " goes on to entry " + copy.logEnd() + ", its rows end at "
+                    + applied + ", and its version cannot send the log: restart it with this version first");
+        }
+    }
+
+    private static Tail afterCommonPrefix(Tail other, Tail best) {
+        long first = other.firstIndex;
+        while (other.log.incarnation() == best.log.incarnation()
+                && first <= other.log.lastIndex()
+                && other.log.termAt(first) == best.log.termAt(first)) {
+            first++;
+        }
+        return new Tail(other.node, other.log, first);
+    }
+}

@@ -1,0 +1,64 @@
+package io.nexus.api.cluster.address;
+
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.cluster.PlanWire;
+import io.nexus.api.cluster.identity.DiskMarks;
+import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.peer.PeerDialer;
+import io.nexus.api.peer.UnaryCall;
+import io.nexus.api.peer.v1.AddressServiceGrpc;
+import io.nexus.api.peer.v1.AnnounceReply;
+import io.nexus.api.peer.v1.AnnounceRequest;
+import io.nexus.api.peer.v1.ClusterPeerServiceGrpc;
+import io.nexus.api.peer.v1.HelloReply;
+import io.nexus.api.peer.v1.HelloRequest;
+import io.nexus.statemachine.model.NodeEntry;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/**
+ * Makes the calls of an address change. Each call has its own channel, because the calls are rare and many go to
+ * addresses that no longer exist. Thread-safe, never blocks.
+ *
+ * @param self this node with its configured addresses
+ */
+public record AddressClient(NodeIdentity identity, NodeEntry self, DiskMarks marks) {
+    private static final long HELLO_TIMEOUT_SECONDS = 2;
+    /** Includes the receiver's Hello to the announced address. */
+    private static final long ANNOUNCE_TIMEOUT_SECONDS = 5;
+
+    /** Asks which node listens at a peer address. */
+    CompletableFuture<HelloReply> hello(String address) {
+        HelloRequest request = HelloRequest.newBuilder()
+                .setFrom(PlanWire.toWire(self))
+                .setClusterId(identity.requirePlan().clusterId())
+                .build();
+        return call(
+                address,
+                (channel, observer) -> ClusterPeerServiceGrpc.newStub(channel)
+                        .withDeadlineAfter(HELLO_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .hello(request, observer));
+    }
+
+    /** Announces this node's configured addresses to the node at a peer address. */
+    CompletableFuture<AnnounceReply> announce(String address) {
+        AnnounceRequest request = AnnounceRequest.newBuilder()
+                .setNode(PlanWire.toWire(self))
+                .addAllRuns(marks.runs())
+                .build();
+        return call(
+                address,
+                (channel, observer) -> AddressServiceGrpc.newStub(channel)
+                        .withDeadlineAfter(ANNOUNCE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .announce(request, observer));
+    }
+
+    private <T> CompletableFuture<T> call(String address, BiConsumer<Channel, StreamObserver<T>> start) {
+        ManagedChannel channel = new PeerDialer(identity.requirePlan().clusterId(), self.nodeId()).dial(address);
+        return UnaryCall.<T>of(observer -> start.accept(channel, observer))
+                .whenComplete((reply, failure) -> channel.shutdownNow());
+    }
+}

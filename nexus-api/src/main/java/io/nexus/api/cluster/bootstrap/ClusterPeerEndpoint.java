@@ -1,0 +1,154 @@
+package io.nexus.api.cluster.bootstrap;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.cluster.PlanWire;
+import io.nexus.api.cluster.address.AddressAnnouncer;
+import io.nexus.api.cluster.heartbeat.HeartbeatAnswers;
+import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.identity.DiskMarks;
+import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.api.peer.Peers;
+import io.nexus.api.peer.WireFailure;
+import io.nexus.api.peer.v1.ClusterPeerServiceGrpc;
+import io.nexus.api.peer.v1.DiskMark;
+import io.nexus.api.peer.v1.FoundReply;
+import io.nexus.api.peer.v1.FoundRequest;
+import io.nexus.api.peer.v1.HeardTerm;
+import io.nexus.api.peer.v1.HeartbeatReply;
+import io.nexus.api.peer.v1.HeartbeatRequest;
+import io.nexus.api.peer.v1.HelloReply;
+import io.nexus.api.peer.v1.HelloRequest;
+import io.nexus.api.peer.v1.ReplaceReply;
+import io.nexus.api.peer.v1.ReplaceRequest;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What other nodes may ask. Never blocks the calling thread. */
+public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPeerServiceImplBase {
+    private final FoundingAnswers founding;
+    private final DiskMarks marks;
+    private final CompletableFuture<IdentityRefused> outdated = new CompletableFuture<>();
+    private volatile @Nullable Running running;
+
+    ClusterPeerEndpoint(FoundingAnswers founding, DiskMarks marks) {
+        this.founding = founding;
+        this.marks = marks;
+    }
+
+    /** What can be answered once this node runs in a cluster. */
+    public record Running(HeartbeatAnswers heartbeats, SeatHandover handover, PeerWatch watch, Peers peers) {
+        /** Adds the addresses at which this node dials the sender, for the sender's {@link AddressAnnouncer}. */
+        HeartbeatReply.Builder answer(HeartbeatRequest request) {
+            HeartbeatReply.Builder reply = heartbeats.answer(request).toBuilder();
+            if (!request.getProofOnly()) {
+                peers.others().stream()
+                        .filter(peer -> peer.nodeId().equals(request.getFrom()))
+                        .forEach(peer -> reply.setSender(PlanWire.toWire(peer)));
+            }
+            return reply;
+        }
+
+        HelloReply remember(String asker, HelloReply reply) {
+            HelloReply.Builder more = reply.toBuilder();
+            watch.termsTold(asker)
+                    .forEach((segment, term) -> more.addHeard(
+                            HeardTerm.newBuilder().setSegment(segment).setTerm(term)));
+            return more.build();
+        }
+    }
+
+    void serve(Running parts) {
+        running = parts;
+    }
+
+    /** Completes when this node must stop, because somebody remembers more of its disk than is on it. */
+    CompletableFuture<IdentityRefused> outdated() {
+        return outdated;
+    }
+
+    /** A node with an old disk says nothing more: the others must not forget what they know of the newer one. */
+    private void stop(String asker, DiskMark lost, StreamObserver<?> observer) {
+        observer.onError(Status.FAILED_PRECONDITION
+                .withDescription("this node runs on an old copy of its disk")
+                .asRuntimeException());
+        outdated.complete(ImageCheck.refused(marks, lost, asker));
+    }
+
+    /** The mark that this node's disk should know and does not. */
+    private Optional<DiskMark> lost(Collection<DiskMark> told) {
+        return told.stream().filter(marks::forgot).findFirst();
+    }
+
+    @Override
+    public void hello(HelloRequest request, StreamObserver<HelloReply> observer) {
+        String asker = request.getFrom().getNodeId();
+        Running parts = running;
+        Optional<DiskMark> lost = lost(request.getToldList());
+        if (lost.isPresent() && !request.getAsks()) {
+            stop(request.getFrom().getName(), lost.get(), observer);
+            return;
+        }
+        HelloReply reply = founding.hello(request).toBuilder()
+                .setTold(marks.toldBy(asker))
+                .setForgot(lost.isPresent())
+                .build();
+        observer.onNext(parts == null ? reply : parts.remember(asker, reply));
+        observer.onCompleted();
+    }
+
+    @Override
+    public void found(FoundRequest request, StreamObserver<FoundReply> observer) {
+        answer(founding.found(request), observer);
+    }
+
+    @Override
+    public void replace(ReplaceRequest request, StreamObserver<ReplaceReply> observer) {
+        Running parts = running;
+        if (parts == null) {
+            observer.onNext(ReplaceReply.newBuilder()
+                    .setRefusal("this node is starting")
+                    .build());
+            observer.onCompleted();
+        } else {
+            answer(parts.handover.replace(request), observer);
+        }
+    }
+
+    @Override
+    public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> observer) {
+        Running parts = running;
+        String refusal = parts == null ? "this node is starting" : parts.heartbeats.refusal(request);
+        if (parts == null || refusal != null) {
+            observer.onError(Status.FAILED_PRECONDITION.withDescription(refusal).asRuntimeException());
+            return;
+        }
+        Optional<DiskMark> lost = lost(List.of(request.getTold()));
+        if (lost.isPresent() && !request.getAsks()) {
+            stop(request.getFrom(), lost.get(), observer);
+            return;
+        }
+        observer.onNext(
+                lost.isPresent()
+                        ? HeartbeatReply.newBuilder().setForgot(true).build()
+                        : parts.answer(request).setMark(marks.last()).build());
+        observer.onCompleted();
+    }
+
+    private static <T> void answer(CompletableFuture<T> future, StreamObserver<T> observer) {
+        CompletableFuture<T> unused = future.whenComplete((reply, failure) -> {
+            if (failure != null) {
+                observer.onError(Status.INTERNAL
+                        .withDescription(WireFailure.text(failure))
+                        .withCause(failure)
+                        .asRuntimeException());
+            } else {
+                observer.onNext(reply);
+                observer.onCompleted();
+            }
+        });
+    }
+}

@@ -1,0 +1,46 @@
+package io.nexus.api.cluster.heartbeat;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.Layout;
+import io.nexus.api.cluster.LocalState;
+import io.nexus.api.raft.GroupView.Condition;
+import io.nexus.api.raft.GroupView.GroupState;
+import io.nexus.statemachine.model.ClusterChanges;
+import io.nexus.statemachine.model.ClusterPlan;
+import java.util.List;
+
+/** The cluster as this node sees it. */
+public record ObservedCluster(LocalState self, Layout layout, PeerWatch watch, Freshness freshness)
+        implements ClusterView {
+    @Override
+    public String selfId() {
+        return self.selfId();
+    }
+
+    @Override
+    public ClusterPlan plan() {
+        return layout.current();
+    }
+
+    @Override
+    public ClusterChanges changes() {
+        return layout.changes();
+    }
+
+    @Override
+    public Liveness liveness(String nodeId) {
+        return nodeId.equals(selfId()) ? new Liveness(State.UP, 0) : watch.liveness(nodeId);
+    }
+
+    @Override
+    public long stalenessMillis(int segment) {
+        GroupState state = self.groups().group(segment);
+        if (state.condition() == Condition.INSTALLING || !self.intact().test(segment)) {
+            return -1; // it may be at the right position, with rows that are not of then, or that nobody has heard of
+            // yet
+        }
+        // Without other members there is nobody who could have decided anything else.
+        boolean alone = state.leaderReady() && state.members().equals(List.of(selfId()));
+        return alone ? 0 : freshness.stalenessMillis(segment);
+    }
+}

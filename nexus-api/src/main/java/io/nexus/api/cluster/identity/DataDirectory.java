@@ -1,0 +1,206 @@
+package io.nexus.api.cluster.identity;
+
+import io.nexus.api.cluster.address.AddressChangeGate;
+import io.nexus.statemachine.model.AddressChangeValidator;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.NodeEntry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data directory of a node: {@code node.json}, {@code node.lock}, {@code marks}, {@code raft/}, {@code store/} and {@code records/}. Opening it is
+ * the first thing a process does, and refuses every state that a start would make worse.
+ */
+public record DataDirectory(Path root) {
+    private static final String IDENTITY = "node.json";
+
+    public Path raft() {
+        return root.resolve("raft");
+    }
+
+    public Path store() {
+        return root.resolve("store");
+    }
+
+    /** What several nodes write; a node that lost it alone gets it back from the others. */
+    public Path records() {
+        return root.resolve("records");
+    }
+
+    /** By which an old copy of this directory is recognised: {@link DiskMarks}. */
+    public Path marks() {
+        return root.resolve("marks");
+    }
+
+    /** What the node remembers of rebuilt segments, and reports of it. */
+    public Path recovery() {
+        return root.resolve("recovery");
+    }
+
+    /** The operator creates this file to let the node start at a new address without its peers: {@link AddressChangeGate}. */
+    public Path addressConfirmation() {
+        return root.resolve("confirm-address-change");
+    }
+
+    private Path identity() {
+        return root.resolve(IDENTITY);
+    }
+
+    /**
+     * Locks the directory for this process, makes it if it is not there, and reads or draws the node's identity.
+     * Blocks on disk.
+     *
+     * @throws IdentityRefused if this process must not start on it
+     * @throws UncheckedIOException if the disk fails
+     */
+    public NodeIdentity open(HardSettings configured, NodeAddresses addresses) {
+        FileChannel lock = lock();
+        try {
+            IdentityFile file = new IdentityFile(root, IDENTITY);
+            StoredIdentity stored = file.read().orElse(null);
+            if (stored == null) {
+                refuseLeftovers();
+                stored = StoredIdentity.blank(UUID.randomUUID().toString());
+                file.write(stored);
+            }
+            check(stored, configured, addresses);
+            return new NodeIdentity(stored, file::write, () -> close(lock));
+        } catch (RuntimeException e) {
+            close(lock);
+            throw e;
+        }
+    }
+
+    private FileChannel lock() {
+        Path path = root.resolve("node.lock");
+        try {
+            Files.createDirectories(root);
+            FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (tryLock(channel) == null) {
+                channel.close();
+                throw new IdentityRefused("Another process runs on the data directory " + root
+                        + ": stop it, or give this node a directory of its own.");
+            }
+            return channel;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot lock " + path, e);
+        }
+    }
+
+    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock();
+        } catch (OverlappingFileLockException e) {
+            return null;
+        }
+    }
+
+    private void refuseLeftovers() {
+        for (Path directory : List.of(raft(), store(), records())) {
+            if (hasContent(directory)) {
+                throw new IdentityRefused(identity() + " is missing but " + directory
+                        + " is not empty: without its identity this node must not use what is there. Restore"
+                        + " node.json, or empty the data directory and start again as a new node.");
+            }
+        }
+    }
+
+    private void check(StoredIdentity stored, HardSettings configured, NodeAddresses addresses) {
+        ClusterPlan plan = stored.plan();
+        if (!stored.stage().inForce() && hasContent(raft())) {
+            throw new IdentityRefused(identity() + " says that this node runs no group yet, but " + raft()
+                    + " is not empty: the file is older than the directory. Restore the newest node.json, or empty"
+                    + " the data directory and start again as a new node.");
+        }
+        if (plan == null) {
+            return;
+        }
+        if (plan.featureLevel() > FeatureLevel.HIGHEST) {
+            throw IdentityRefused.otherConfiguration(root + " is at feature level " + plan.featureLevel()
+                    + ", but this build supports only level " + FeatureLevel.HIGHEST
+                    + ". A finalized upgrade cannot be rolled back: install the newer version again.");
+        }
+        for (HardSettings.Difference difference : HardSettings.of(plan).differences(configured)) {
+            throw IdentityRefused.otherConfiguration(difference.key() + " is " + difference.mine() + " in " + identity()
+                    + " but "
+                    + difference.other() + " in the configuration: it cannot change in the life of a cluster. Put the"
+                    + " old value back.");
+        }
+        if (stored.stage() == Stage.FOUNDED) {
+            refuseLoss(stored);
+        }
+        checkAddresses(stored, plan, addresses.entry(stored.nodeId()));
+    }
+
+    private void refuseLoss(StoredIdentity stored) {
+        if (!hasContent(store()) || (!stored.groups().isEmpty() && !hasContent(raft()))) {
+            Path missing = hasContent(store()) ? raft() : store();
+            throw new IdentityRefused(identity() + " belongs to a founded cluster but " + missing
+                    + " is missing or empty: this node lost what it promised to keep. Restore it, or empty the whole"
+                    + " data directory: the node then takes its old seats as a new node.");
+        }
+    }
+
+    /** Refuses the address changes that cannot succeed; {@link AddressChangeGate} decides on the others. */
+    private void checkAddresses(StoredIdentity stored, ClusterPlan plan, NodeEntry configured) {
+        NodeEntry recorded = plan.node(stored.nodeId()).orElse(configured);
+        if (plan.nodes().size() == 1 || recorded.equals(configured)) {
+            return;
+        }
+        boolean canRecord = plan.featureLevel() >= FeatureLevel.LEVEL_1;
+        if (!recorded.hasSameInternalAddresses(configured) && (!canRecord || stored.stage() != Stage.FOUNDED)) {
+            String change = recorded.peerAddr().equals(configured.peerAddr())
+                    ? describe("Raft address", recorded.raftAddr(), configured.raftAddr())
+                    : describe("peer address", recorded.peerAddr(), configured.peerAddr());
+            String remedy = stored.stage() == Stage.FOUNDED
+                    ? " An address change needs feature level 1. Start the node at its old address, upgrade every node,"
+                            + " run `nexus upgrade finalize`, then change the address."
+                    : " The node has not finished joining its cluster. Start it at its old address until it is ready,"
+                            + " then change the address.";
+            throw IdentityRefused.otherConfiguration(change + remedy + " If the old address is gone, run `nexus remove"
+                    + " --dead " + recorded.name() + "` on another node and `nexus join` here with an empty data"
+                    + " directory; first read \"Changing a node's address\" in docs/OPERATIONS.md.");
+        }
+        if (canRecord) {
+            AddressChangeValidator.conflict(plan, configured).ifPresent(conflict -> {
+                throw IdentityRefused.otherConfiguration(
+                        "This node cannot take its configured name and addresses: " + conflict + ".");
+            });
+        }
+    }
+
+    private String describe(String what, String recorded, String configured) {
+        return "The " + what + " of this node is " + recorded + " in " + identity() + " but " + configured
+                + " in the configuration.";
+    }
+
+    private static boolean hasContent(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
+            return children.iterator().hasNext();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot list " + directory, e);
+        }
+    }
+
+    private static void close(FileChannel lock) {
+        try {
+            lock.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot give the data directory free", e);
+        }
+    }
+}

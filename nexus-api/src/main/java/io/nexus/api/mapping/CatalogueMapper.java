@@ -1,0 +1,77 @@
+package io.nexus.api.mapping;
+
+import io.nexus.api.service.pool.GroupService;
+import io.nexus.api.service.pool.GroupService.GroupView;
+import io.nexus.api.service.pool.IspService;
+import io.nexus.api.service.pool.PoolService.PoolView;
+import io.nexus.api.v1.Group;
+import io.nexus.api.v1.Isp;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.IspEntry;
+import io.nexus.statemachine.model.Prefix;
+import java.util.List;
+
+/** Between pool groups and ISP configurations in {@code nexus.v1} and what the services take and give. Pure. */
+public final class CatalogueMapper {
+    private CatalogueMapper() {}
+
+    public static Group group(GroupView view, List<PoolView> members) {
+        return group(view).toBuilder()
+                .addAllMembers(members.stream().map(ProtoMapper::pool).toList())
+                .build();
+    }
+
+    public static Group written(GroupService.Written written) {
+        return group(written.group()).toBuilder()
+                .setToken(written.token().encode())
+                .build();
+    }
+
+    /** Also what HTTP answers. */
+    public static Group group(GroupView view) {
+        return group(view.entry()).toBuilder()
+                .setSize(view.size())
+                .setAllocated(view.allocated())
+                .setUtilization(view.utilization())
+                .build();
+    }
+
+    /** A group without its use. */
+    public static Group group(GroupEntry entry) {
+        return Group.newBuilder()
+                .setId(entry.id())
+                .addAllPools(entry.pools())
+                .setRevision(entry.revision())
+                .setInstance(entry.instance())
+                .setHome(entry.home())
+                .setSpace(entry.space())
+                .build();
+    }
+
+    public static IspService.Request request(Isp isp) {
+        return new IspService.Request(
+                isp.getId(),
+                isp.getName(),
+                isp.getRealm(),
+                isp.getPoolsList(),
+                isp.getDnsList(),
+                isp.getRadiusAttributesMap(),
+                isp.getSecondLine(),
+                isp.getPartialLogin());
+    }
+
+    /** Also what HTTP answers. */
+    public static Isp isp(IspEntry entry) {
+        return Isp.newBuilder()
+                .setId(entry.spec().id())
+                .setName(entry.spec().name())
+                .setRealm(entry.spec().realm())
+                .addAllPools(entry.spec().pools())
+                .addAllDns(entry.spec().dns().stream().map(Prefix::address).toList())
+                .putAllRadiusAttributes(entry.spec().attributes())
+                .setSecondLine(entry.spec().loginPolicy().secondLine())
+                .setPartialLogin(entry.spec().loginPolicy().partialLogin())
+                .setRevision(entry.revision())
+                .build();
+    }
+}

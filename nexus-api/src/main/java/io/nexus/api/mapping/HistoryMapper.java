@@ -1,0 +1,120 @@
+package io.nexus.api.mapping;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.Outlook;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.history.ReservedTime;
+import io.nexus.api.service.history.Tenure;
+import io.nexus.api.service.history.UnitView;
+import io.nexus.api.service.lookup.LookupService.Explained;
+import io.nexus.api.service.lookup.LookupService.WhoHad;
+import io.nexus.api.v1.ExplainRequest;
+import io.nexus.api.v1.ExplainResponse;
+import io.nexus.api.v1.WhoHadResponse;
+import io.nexus.statemachine.command.Outcome;
+import java.util.HexFormat;
+
+/** History from what the services give to the messages of {@code nexus.v1}. Pure. */
+public final class HistoryMapper {
+    private static final HexFormat MAC = HexFormat.ofDelimiter(":");
+    private static final HexFormat DUID = HexFormat.of();
+
+    private HistoryMapper() {}
+
+    public static Requests.Foresee request(ExplainRequest request) {
+        return new Requests.Foresee(
+                request.getSubscriberId(),
+                request.getPoolId(),
+                request.getMac(),
+                request.getDuid(),
+                request.getIaid(),
+                request.getIp(),
+                request.getPrefixLength());
+    }
+
+    /** Also what HTTP answers. */
+    public static WhoHadResponse response(WhoHad past) {
+        WhoHadResponse.Builder response = WhoHadResponse.newBuilder()
+                .setTruncated(past.truncated())
+                .setAnsweredBy(past.answeredBy())
+                .setKnownFromMs(past.knownFromMillis());
+        past.tenures().forEach(tenure -> response.addTenures(tenure(tenure)));
+        past.reservations().forEach(time -> response.addReservations(reserved(time)));
+        past.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
+        return response.build();
+    }
+
+    /** Also what HTTP answers. */
+    public static ExplainResponse response(Explained explained) {
+        ExplainResponse.Builder response = ExplainResponse.newBuilder().setAnsweredBy(explained.answeredBy());
+        explained.units().forEach(unit -> response.addUnits(unit(unit)));
+        explained.outlooks().forEach(outlook -> response.addOutlooks(outlook(outlook)));
+        explained.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
+        return response.build();
+    }
+
+    private static io.nexus.api.v1.Outlook outlook(Outlook source) {
+        io.nexus.api.v1.Outlook.Builder outlook = io.nexus.api.v1.Outlook.newBuilder()
+                .setPoolId(source.poolId())
+                .setWhy(source.why())
+                .setNext(source.next());
+        Outcome.Foreseen foreseen = source.foreseen();
+        if (foreseen != null) {
+            outlook.setGranted(true)
+                    .setIp(foreseen.prefix().address())
+                    .setPrefixLength(foreseen.prefix().length())
+                    .setProspect(foreseen.prospect().name());
+        }
+        Problem refusal = source.refusal();
+        return refusal == null
+                ? outlook.build()
+                : outlook.setReason(refusal.reason().name()).build();
+    }
+
+    private static io.nexus.api.v1.UnitView unit(UnitView source) {
+        return io.nexus.api.v1.UnitView.newBuilder()
+                .setPoolId(source.poolId())
+                .setSpace(source.space())
+                .setIp(source.prefix().address())
+                .setPrefixLength(source.prefix().length())
+                .setState(source.state().name())
+                .setSubscriberId(source.owner() == null ? "" : source.owner().subscriber())
+                .setReservedFor(
+                        source.claimant() == null ? "" : source.claimant().toString())
+                .setSinceMs(source.sinceMillis())
+                .setUntilMs(source.untilMillis())
+                .setWhy(source.why())
+                .build();
+    }
+
+    private static io.nexus.api.v1.ReservedTime reserved(ReservedTime source) {
+        return io.nexus.api.v1.ReservedTime.newBuilder()
+                .setPoolId(source.poolId())
+                .setSpace(source.space())
+                .setIp(source.prefix().address())
+                .setPrefixLength(source.prefix().length())
+                .setReservedFor(source.claimant().toString())
+                .setReservedFromMs(source.fromMillis())
+                .setReservedToMs(source.toMillis())
+                .build();
+    }
+
+    private static io.nexus.api.v1.Tenure tenure(Tenure source) {
+        return io.nexus.api.v1.Tenure.newBuilder()
+                .setPoolId(source.poolId())
+                .setSpace(source.space())
+                .setIp(source.prefix().address())
+                .setPrefixLength(source.prefix().length())
+                .setSubscriberId(source.owner().subscriber())
+                .setMac(MAC.formatHex(source.mac()))
+                .setDuid(DUID.formatHex(source.owner().duid()))
+                .setIaid(source.owner().iaid())
+                .setGatewayId(source.attachment().gateway())
+                .setCircuitId(source.attachment().circuit())
+                .setAllocTypeValue(source.type().code())
+                .setFromMs(source.fromMillis())
+                .setToMs(source.toMillis())
+                .setReason(source.reason() == null ? "" : source.reason().name())
+                .build();
+    }
+}

@@ -1,0 +1,157 @@
+package io.nexus.api.mapping;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.directory.PoolForecast;
+import io.nexus.api.service.history.UnitReader;
+import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.pool.PoolService.PoolView;
+import io.nexus.api.v1.Forecast;
+import io.nexus.api.v1.ListReservationsResponse;
+import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.Reservation;
+import io.nexus.api.v1.ReserveRequest;
+import io.nexus.api.v1.ReserveResponse;
+import io.nexus.api.v1.Shrinking;
+import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.HoldPolicy;
+import io.nexus.statemachine.model.PoolOptions;
+import io.nexus.statemachine.model.PoolRange;
+import io.nexus.statemachine.model.PoolTerms;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Between the terms of a pool in {@code nexus.v1} and what the services take and give. Pure. */
+public final class PoolMapper {
+    private PoolMapper() {}
+
+    public static Requests.PoolChange request(UpdatePoolRequest request) {
+        return new Requests.PoolChange(ProtoMapper.request(request.getSpec()), new TreeSet<>(request.getFieldsList()));
+    }
+
+    public static Requests.Reserve request(ReserveRequest request) {
+        return new Requests.Reserve(
+                request.getPoolId(),
+                request.getIp(),
+                request.getSubscriberId(),
+                request.getMac(),
+                request.getDuid(),
+                request.getIaid());
+    }
+
+    /** What a write answers with. */
+    public static Pool written(PoolView pool, Token token) {
+        return ProtoMapper.pool(pool).toBuilder().setToken(token.encode()).build();
+    }
+
+    public static ReserveResponse changed(boolean changed, Token token) {
+        return ReserveResponse.newBuilder()
+                .setChanged(changed)
+                .setToken(token.encode())
+                .build();
+    }
+
+    /** Also what HTTP answers. */
+    public static ListReservationsResponse reservations(List<UnitReader.Reservation> reservations, List<AsOf> asOf) {
+        ListReservationsResponse.Builder response = ListReservationsResponse.newBuilder();
+        for (UnitReader.Reservation reservation : reservations) {
+            response.addReservations(reservation(reservation));
+        }
+        return response.addAllAsOf(ProtoMapper.asOf(asOf)).build();
+    }
+
+    /** As lists have it; also what HTTP answers. */
+    public static Reservation reservation(UnitReader.Reservation reservation) {
+        return Reservation.newBuilder()
+                .setIp(reservation.prefix().address())
+                .setPrefixLength(reservation.prefix().length())
+                .setKind(reservation.claimant().kind().name())
+                .setName(reservation.claimant().shownName())
+                .build();
+    }
+
+    static Requests.Terms terms(PoolSpec spec) {
+        return new Requests.Terms(
+                policy(spec.getPolicy()),
+                holdPolicy(spec.getHoldPolicy()),
+                spec.hasHoldSeconds() ? spec.getHoldSeconds() : null,
+                spec.hasQuarantineSeconds() ? spec.getQuarantineSeconds() : null,
+                spec.hasDeclineSeconds() ? spec.getDeclineSeconds() : null,
+                spec.hasOfferSeconds() ? spec.getOfferSeconds() : null,
+                spec.getSubscriberLimit(),
+                spec.hasHistorySeconds() ? spec.getHistorySeconds() : null,
+                spec.getDraining(),
+                spec.getThresholdsList().stream().map(Integer::toUnsignedLong).toList(),
+                spec.hasThresholdHysteresis() ? Integer.toUnsignedLong(spec.getThresholdHysteresis()) : null);
+    }
+
+    static void put(PoolTerms terms, PoolSpec.Builder spec) {
+        spec.setPolicyValue(terms.policy().code())
+                .setHoldPolicyValue(terms.holdPolicy().code())
+                .setHoldSeconds(terms.holdSeconds())
+                .setQuarantineSeconds(terms.quarantineSeconds())
+                .setDeclineSeconds(terms.declineSeconds())
+                .setOfferSeconds(terms.offerSeconds())
+                .setSubscriberLimit(terms.subscriberLimit())
+                .setHistorySeconds(terms.historySeconds())
+                .setDraining(terms.draining())
+                .addAllThresholds(terms.thresholds().percents())
+                .setThresholdHysteresis(terms.thresholds().hysteresis());
+    }
+
+    static void put(PoolOptions options, PoolSpec.Builder spec) {
+        spec.setAllAddresses(options.allAddresses());
+        if (options.range() != null) {
+            spec.setRange(options.range().addresses().firstToLast());
+        }
+        if (options.radiusAttribute() != null) {
+            spec.setRadiusAttribute(options.radiusAttribute().text());
+        }
+    }
+
+    static Shrinking shrinking(PoolService.PoolView view) {
+        long last = view.lastEndMillis();
+        PoolRange range = view.entry().spec().range();
+        return Shrinking.newBuilder()
+                .setCidr((range == null ? view.entry().spec().staying() : range.subnet()).toString())
+                .setRange(range == null ? "" : range.staying().firstToLast())
+                .setAllocated(view.use().leaving())
+                .setLastEndsAt(last < 0 ? -1 : (last + 999) / 1_000)
+                .build();
+    }
+
+    static Forecast forecast(PoolForecast forecast) {
+        Forecast.Builder told = Forecast.newBuilder()
+                .setObservedSeconds(forecast.observedSeconds())
+                .setFullInSeconds(forecast.secondsToFull());
+        if (forecast.isKnown()) {
+            told.setNetPerHour1H(forecast.perHourNow()).setNetPerHour24H(forecast.perHourDay());
+        }
+        return told.build();
+    }
+
+    private static @Nullable AllocPolicy policy(io.nexus.api.v1.AllocPolicy policy) {
+        return switch (policy) {
+            case ALLOC_POLICY_UNSPECIFIED -> null;
+            case UNRECOGNIZED ->
+                throw Problem.field("policy", "is not a policy that this version knows")
+                        .exception();
+            default -> AllocPolicy.ofCode(policy.getNumber());
+        };
+    }
+
+    private static @Nullable HoldPolicy holdPolicy(io.nexus.api.v1.HoldPolicy policy) {
+        return switch (policy) {
+            case HOLD_POLICY_UNSPECIFIED -> null;
+            case UNRECOGNIZED ->
+                throw Problem.field("hold_policy", "is not a policy that this version knows")
+                        .exception();
+            default -> HoldPolicy.ofCode(policy.getNumber());
+        };
+    }
+}

@@ -1,0 +1,42 @@
+package io.nexus.api.mapping;
+
+import io.nexus.api.service.allocation.GatewayService.Released;
+import io.nexus.api.service.query.AllocationFilter;
+import io.nexus.api.service.query.Queries.Listing;
+import io.nexus.api.v1.ListAllocationsRequest;
+import io.nexus.api.v1.ListAllocationsResponse;
+import io.nexus.api.v1.PoolRelease;
+import io.nexus.api.v1.ReleaseGatewayResponse;
+
+/** Between the messages of query.proto and what the services take and give. Pure. */
+public final class QueryMapper {
+    private QueryMapper() {}
+
+    public static AllocationFilter filter(ListAllocationsRequest request) {
+        return AllocationFilter.of(
+                request.getPoolId(),
+                request.getGatewayId(),
+                request.getCircuitId(),
+                request.getExpiringWithinSeconds());
+    }
+
+    public static ListAllocationsResponse response(Listing listing) {
+        ListAllocationsResponse.Builder response = ListAllocationsResponse.newBuilder()
+                .setNextPageToken(listing.next())
+                .setAnsweredBy(listing.answeredBy());
+        listing.holdings().forEach(holding -> response.addAllocations(ProtoMapper.allocation(holding)));
+        listing.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
+        return response.build();
+    }
+
+    public static ReleaseGatewayResponse response(Released released) {
+        ReleaseGatewayResponse.Builder response =
+                ReleaseGatewayResponse.newBuilder().setReleased(released.total());
+        released.pools()
+                .forEach(pool -> response.addPools(PoolRelease.newBuilder()
+                        .setPoolId(pool.poolId())
+                        .setReleased(pool.released())
+                        .setToken(pool.token().encode())));
+        return response.build();
+    }
+}

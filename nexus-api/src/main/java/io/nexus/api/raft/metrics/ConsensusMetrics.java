@@ -1,0 +1,207 @@
+package io.nexus.api.raft.metrics;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Timer;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.raft.HostedGroup;
+import io.nexus.api.raft.Stamps;
+import io.nexus.api.raft.batch.SegmentBatcher;
+import io.nexus.statemachine.ratis.BatchMessage;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/** What this package counts. Thread-safe. */
+public final class ConsensusMetrics {
+    static final String QUEUE = "nexus_consensus_queue_length";
+    static final String IN_FLIGHT = "nexus_consensus_inflight";
+    static final String BATCHES = "nexus_consensus_batches_total";
+    static final String COMMANDS = "nexus_consensus_batch_commands_total";
+    static final String BATCH_TIME = "nexus_consensus_batch_seconds";
+    static final String STAGE_TIME = "nexus_consensus_stage_seconds";
+    static final String OVERLOADED = "nexus_consensus_overloaded_total";
+    public static final String ROUTED_PENDING = "nexus_consensus_routed_pending";
+    static final String ROUTED = "nexus_consensus_routed_total";
+    public static final String RETRIES = "nexus_consensus_retries_total";
+    static final String DEDUP_WINDOW = "nexus_dedup_window_seconds";
+    public static final String PAUSES = "nexus_consensus_pauses_total";
+    public static final String GROUPS_STOPPED = "nexus_consensus_groups_stopped";
+    public static final String GROUPS_MISSING = "nexus_consensus_groups_missing";
+    static final String TRANSFERS = "nexus_consensus_transfers_total";
+    public static final String SUCCESSIONS = "nexus_consensus_successions_total";
+    static final String SNAPSHOTS = "nexus_consensus_snapshots_total";
+    static final String HOUSEKEEPING = "nexus_consensus_housekeeping_total";
+    public static final String FORWARD_PENDING = "nexus_forward_pending";
+    public static final String FORWARD_FRAMES = "nexus_forward_frames_total";
+    public static final String FORWARD_COMMANDS = "nexus_forward_commands_total";
+    public static final String FORWARD_BREAKS = "nexus_forward_stream_breaks_total";
+    static final String FORWARD_SERVED = "nexus_forward_served_total";
+
+    /** Name to help of all metrics of this package, Ratis' own among them. */
+    public static final Map<String, String> HELP = help();
+
+    private final Meters meters;
+    private final Map<String, Counter> byResult = new ConcurrentHashMap<>();
+    private final Timer batchTime;
+    private final Timer queued;
+    private final Timer logged;
+    private final Timer applied;
+    private final Timer answered;
+    private final Counter overloaded;
+    private final Counter retries;
+    private final Counter decided;
+    private final Counter pauses;
+
+    public ConsensusMetrics(Meters meters) {
+        this.meters = meters;
+        this.batchTime = meters.timer(BATCH_TIME);
+        this.queued = meters.timer(STAGE_TIME, "stage", "queue");
+        this.logged = meters.timer(STAGE_TIME, "stage", "log");
+        this.applied = meters.timer(STAGE_TIME, "stage", "apply");
+        this.answered = meters.timer(STAGE_TIME, "stage", "answer");
+        this.overloaded = meters.counter(OVERLOADED);
+        this.retries = meters.counter(RETRIES);
+        this.decided = meters.counter(ROUTED, "result", "decided");
+        this.pauses = meters.counter(PAUSES);
+    }
+
+    Meters meters() {
+        return meters;
+    }
+
+    public void watch(int segment, SegmentBatcher batcher) {
+        String label = Integer.toString(segment);
+        meters.gauge(QUEUE, batcher::queued, "segment", label);
+        meters.gauge(IN_FLIGHT, batcher::inFlight, "segment", label);
+    }
+
+    public void watchDedupWindows(Supplier<Collection<HostedGroup>> hosted, Stamps stamps) {
+        meters.family(
+                DEDUP_WINDOW,
+                samples -> stamps.millis()
+                        .ifPresent(now -> hosted.get()
+                                .forEach(group -> samples.add(
+                                        group.machine().dedupWindowMillis(now) / 1e3,
+                                        "segment",
+                                        Integer.toString(group.segment())))));
+    }
+
+    /** @param result applied, refused or unknown */
+    public void batch(int commands, String result) {
+        counted(BATCHES, "result", result).inc();
+        counted(COMMANDS, "result", result).inc(commands);
+    }
+
+    public void batchTime(long nanos) {
+        batchTime.update(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Where the time of a batch went; all by {@link System#nanoTime}.
+     *
+     * @param first when its first command came
+     * @param proposed when it left for the log
+     * @param now its answer is here
+     */
+    public void stages(long first, long proposed, BatchMessage.Result result, long now) {
+        queued.update(proposed - first, TimeUnit.NANOSECONDS);
+        logged.update(result.beganNanos() - proposed, TimeUnit.NANOSECONDS);
+        applied.update(result.endedNanos() - result.beganNanos(), TimeUnit.NANOSECONDS);
+        answered.update(now - result.endedNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    public void overloaded() {
+        overloaded.inc();
+    }
+
+    public void retried() {
+        retries.inc();
+    }
+
+    public void paused() {
+        pauses.inc();
+    }
+
+    public void decided() {
+        decided.inc();
+    }
+
+    /** @param result the reason why a command was not decided */
+    public void notDecided(String result) {
+        counted(ROUTED, "result", result).inc();
+    }
+
+    public void transferred(boolean success) {
+        counted(TRANSFERS, "result", success ? "done" : "failed").inc();
+    }
+
+    /** @param result stood, refused or alive */
+    public void succession(String result) {
+        counted(SUCCESSIONS, "result", result).inc();
+    }
+
+    public void snapshot(boolean success) {
+        counted(SNAPSHOTS, "result", success ? "done" : "failed").inc();
+    }
+
+    /** @param kind expire or tick */
+    public void housekeeping(String kind) {
+        counted(HOUSEKEEPING, "kind", kind).inc();
+    }
+
+    public void forwarded(String peer, int commands) {
+        counted(FORWARD_FRAMES, "peer", peer).inc();
+        counted(FORWARD_COMMANDS, "peer", peer).inc(commands);
+    }
+
+    public void streamBroke(String peer) {
+        counted(FORWARD_BREAKS, "peer", peer).inc();
+    }
+
+    public void served(int commands) {
+        counted(FORWARD_SERVED, "", "").inc(commands);
+    }
+
+    public void gauge(String name, IntSupplier value, String... labels) {
+        meters.gauge(name, value::getAsInt, labels);
+    }
+
+    private Counter counted(String name, String label, String value) {
+        return byResult.computeIfAbsent(
+                name + value, key -> label.isEmpty() ? meters.counter(name) : meters.counter(name, label, value));
+    }
+
+    private static Map<String, String> help() {
+        Map<String, String> help = new TreeMap<>();
+        help.put(QUEUE, "Commands queued on the leader, by segment");
+        help.put(IN_FLIGHT, "Batches in flight, by segment");
+        help.put(BATCHES, "Batches proposed, by result: applied, refused or unknown");
+        help.put(COMMANDS, "Commands proposed, by batch result");
+        help.put(BATCH_TIME, "Batch latency from proposal to response");
+        help.put(STAGE_TIME, "Batch latency by stage: queue, log (append, fsync and quorum), apply, answer");
+        help.put(OVERLOADED, "Commands rejected by a full queue");
+        help.put(ROUTED_PENDING, "Client commands in flight");
+        help.put(ROUTED, "Client commands, by result: decided or an error reason");
+        help.put(RETRIES, "Command retries");
+        help.put(DEDUP_WINDOW, "Request id retention, by segment; at most 600");
+        help.put(PAUSES, "Process pauses of several seconds, after which writes were rejected");
+        help.put(GROUPS_STOPPED, "Local Raft groups stopped after a failure");
+        help.put(GROUPS_MISSING, "Assigned Raft groups not running on this node");
+        help.put(TRANSFERS, "Leadership transfers, by result");
+        help.put(
+                SUCCESSIONS, "Lost leader connections, by outcome: election started, election refused or leader alive");
+        help.put(SNAPSHOTS, "Scheduled snapshots, by result");
+        help.put(HOUSEKEEPING, "Internal commands proposed, by kind: expire or tick");
+        help.put(FORWARD_PENDING, "Forwarded commands in flight, by peer");
+        help.put(FORWARD_FRAMES, "Command frames sent to leaders, by peer");
+        help.put(FORWARD_COMMANDS, "Commands forwarded to leaders, by peer");
+        help.put(FORWARD_BREAKS, "Broken forwarding streams, by peer");
+        help.put(FORWARD_SERVED, "Forwarded commands received");
+        help.putAll(RatisMetricNames.HELP);
+        return Map.copyOf(help);
+    }
+}

@@ -1,0 +1,83 @@
+package io.nexus.api.raft.transport;
+
+import io.nexus.api.raft.workaround.AddresseeCheck;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.Attributes;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells when a connection ends by which another member spoke to this node's Raft port: the operating system closes those
+ * of a dead process at once. Only connections count that lasted for a second: who flaps is left to Ratis' timeouts, and
+ * so is who came with an old disk, which shows by then.
+ */
+final class MemberConnections extends ServerTransportFilter implements ServerInterceptor {
+    private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("nexus-member-connection");
+
+    private final Consumer<String> ended;
+
+    /** @param ended hears the node id, on Ratis' threads: must not block */
+    MemberConnections(Consumer<String> ended) {
+        this.ended = ended;
+    }
+
+    private static final class Connection {
+        private final long sinceNanos = System.nanoTime();
+        private volatile @Nullable String member;
+    }
+
+    @Override
+    public Attributes transportReady(Attributes attributes) {
+        return attributes.toBuilder().set(CONNECTION, new Connection()).build();
+    }
+
+    @Override
+    public void transportTerminated(@Nullable Attributes attributes) {
+        Connection connection = attributes == null ? null : attributes.get(CONNECTION);
+        if (connection == null || System.nanoTime() - connection.sinceNanos < SETTLED_NANOS) {
+            return;
+        }
+        String member = connection.member;
+        if (member != null) {
+            ended.accept(member);
+        }
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        ServerCall.Listener<Q> listener = next.startCall(call, headers);
+        Connection connection = call.getAttributes().get(CONNECTION);
+        return connection == null || connection.member != null ? listener : new Introduction<>(listener, connection);
+    }
+
+    /** Every message of a member names it. */
+    private static final class Introduction<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final Connection connection;
+
+        Introduction(ServerCall.Listener<Q> next, Connection connection) {
+            super(next);
+            this.connection = connection;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            if (connection.member == null) {
+                RaftRpcRequestProto request = AddresseeCheck.request(message);
+                connection.member = request == null
+                        ? null
+                        : RaftPeerId.valueOf(request.getRequestorId()).toString();
+            }
+            super.onMessage(message);
+        }
+    }
+}

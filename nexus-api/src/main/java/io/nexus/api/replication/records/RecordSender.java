@@ -1,0 +1,68 @@
+package io.nexus.api.replication.records;
+
+import io.grpc.Status;
+import io.nexus.api.peer.PacedStream;
+import io.nexus.api.peer.v1.RecordCatchUp;
+import io.nexus.api.peer.v1.RecordChunk;
+import io.nexus.crdt.CorruptBytes;
+import io.nexus.crdt.records.CatchUp;
+import io.nexus.crdt.records.RecordReplica;
+import io.nexus.crdt.records.RecordSnapshot;
+import io.nexus.crdt.records.Revision;
+import io.nexus.crdt.records.VersionVector;
+import java.util.List;
+
+/** Sends this node's revisions from one snapshot: what the other does not have, or all. Runs on a bulk thread. */
+final class RecordSender implements Runnable {
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    private final Records records;
+    private final RecordCatchUp request;
+    private final PacedStream<RecordChunk> out;
+
+    RecordSender(Records records, RecordCatchUp request, PacedStream<RecordChunk> out) {
+        this.records = records;
+        this.request = request;
+        this.out = out;
+    }
+
+    @Override
+    public void run() {
+        out.run(this::send);
+    }
+
+    private void send() throws InterruptedException {
+        VersionVector theirs = RecordWire.vector(request.getVector());
+        try (RecordSnapshot snapshot = records.store().snapshot()) {
+            if (request.getCorrecting()) {
+                requireIntact(snapshot);
+            }
+            CatchUp.Kind kind = request.getCorrecting()
+                    ? CatchUp.Kind.CORRECTION
+                    : RecordReplica.kindFor(snapshot.state(), theirs, request.getEverything());
+            RecordSnapshot.Cursor cursor = kind == CatchUp.Kind.NEWS ? snapshot.beyond(theirs) : snapshot.all();
+            RecordChunk.Builder chunk = RecordChunk.newBuilder()
+                    .setKind(RecordWire.kind(kind))
+                    .setState(RecordWire.bytes(snapshot.state()));
+            for (List<Revision> page = cursor.next(CHUNK_BYTES); !page.isEmpty(); page = cursor.next(CHUNK_BYTES)) {
+                RecordWire.put(chunk, page);
+                out.send(chunk.build());
+                chunk.clear();
+            }
+            out.send(chunk.setLast(true).build());
+        }
+    }
+
+    /** Others are put right by these. */
+    private static void requireIntact(RecordSnapshot snapshot) {
+        boolean isIntact;
+        try {
+            isIntact = RecordSum.of(snapshot, bytes -> {}).isThatOf(snapshot.state());
+        } catch (CorruptBytes e) {
+            isIntact = false;
+        }
+        if (!isIntact) {
+            throw PacedStream.status(Status.FAILED_PRECONDITION, "the records on this node's disk are wrong too");
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package io.nexus.api.replication.repair;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.raft.GroupView;
+import io.nexus.api.replication.DigestComparison;
+import io.nexus.api.replication.FeedMetrics;
+import io.nexus.api.replication.PeerProgress;
+import io.nexus.api.replication.ReadPace;
+import io.nexus.api.replication.source.FeedHub;
+import io.nexus.statemachine.storage.Recount;
+import io.nexus.statemachine.storage.StorageFailure;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has every segment read once in an interval and compared with all that is known of it: an incremental digest does not
+ * see a row that changed on disk. Compares digests with other nodes every few seconds, and reads a segment at
+ * once where they differ. One thread of its own.
+ */
+public final class Scrubber implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+    private static final long BYTES_PER_SECOND = 16L << 20;
+    private static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** A difference is looked into again after this time: the other side may be the wrong one, and take its time. */
+    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private static final long CLOSE_MILLIS = 5_000;
+
+    private final Ports ports;
+    private final long intervalNanos;
+    private final DigestComparison comparison;
+    private final Map<Integer, Long> lookedIntoNanos = new HashMap<>();
+    private final Thread thread = new Thread(this::run, "feed-scrub");
+    private volatile int done;
+    private volatile boolean closed;
+
+    /** Reads a whole segment and compares what it finds; blocks, and tells whoever mends it what is wrong. */
+    @FunctionalInterface
+    public interface Reading {
+        /**
+         * @param pace hears the bytes that were read; it may block, or throw to end the reading
+         * @return null if the segment has no rows yet
+         */
+        @Nullable
+        Recount read(int segment, IntConsumer pace);
+    }
+
+    /**
+     * What the scrubber works with.
+     *
+     * @param interval in which every segment is read once
+     * @param fatal hears that the store cannot be read
+     */
+    public record Ports(
+            Reading reading,
+            FeedHub hub,
+            PeerProgress progress,
+            ClusterView cluster,
+            GroupView groups,
+            FeedMetrics metrics,
+            Duration interval,
+            Consumer<Throwable> fatal) {}
+
+    public Scrubber(Ports ports) {
+        this.ports = ports;
+        this.intervalNanos = ports.interval.toNanos();
+        this.comparison = new DigestComparison(ports.hub, ports.progress, ports.cluster, ports.groups);
+    }
+
+    public void start() {
+        ports.metrics.scrubProgress(() -> (double) done / streams());
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Reads nothing after it returned. */
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            thread.join(CLOSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        long due = System.nanoTime() + pauseNanos();
+        long compare = System.nanoTime() + COMPARE_NANOS;
+        try {
+            while (!closed) {
+                waitUntil(Math.min(due - System.nanoTime(), compare - System.nanoTime()));
+                long now = System.nanoTime();
+                if (now - compare >= 0) {
+                    compareAll(now);
+                    compare = now + COMPARE_NANOS;
+                }
+                if (now - due >= 0) {
+                    boolean unused = intact(done, ReadPace.inBackground(BYTES_PER_SECOND));
+                    done = (done + 1) % streams();
+                    due = now + pauseNanos();
+                }
+            }
+        } catch (InterruptedException | ReadPace.Interrupted e) {
+            LOG.atDebug().log("scrubbing ends");
+        } catch (RuntimeException e) {
+            if (!closed) {
+                LOG.atError().setCause(e).log("scrubbing ended");
+                ports.fatal.accept(e);
+            }
+        }
+    }
+
+    private int streams() {
+        return ports.cluster.plan().groupCount();
+    }
+
+    private long pauseNanos() {
+        return Math.max(1, intervalNanos / streams());
+    }
+
+    private synchronized void waitUntil(long nanos) throws InterruptedException {
+        if (nanos > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, nanos);
+        }
+    }
+
+    private void compareAll(long now) {
+        for (int segment = 0; segment < streams(); segment++) {
+            PeerProgress.@Nullable Progress other =
+                    comparison.difference(segment).orElse(null);
+            Long last = lookedIntoNanos.get(segment);
+            if (other == null || (last != null && now - last < AGAIN_NANOS)) {
+                continue;
+            }
+            lookedIntoNanos.put(segment, now);
+            LOG.atError()
+                    .addKeyValue("stream", segment)
+                    .addKeyValue("peer", other.nodeId())
+                    .addKeyValue("seq", other.seq())
+                    .log("two copies differ at an equal position, reading this one");
+            if (intact(segment, new ReadPace(BYTES_PER_SECOND)) && comparison.weAreWrong(segment)) {
+                ports.hub.foundWrong(segment);
+            }
+        }
+    }
+
+    /** False if the rows are not what the position says; then whoever mends it has heard of it. */
+    private boolean intact(int segment, ReadPace pace) {
+        try {
+            Recount found = ports.reading.read(segment, pace);
+            if (found != null) {
+                ports.metrics.scrubbed(found.bytes());
+            }
+            return found == null || found.intact();
+        } catch (StorageFailure e) {
+            LOG.atError().addKeyValue("stream", segment).setCause(e).log("the rows cannot be read");
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package io.nexus.api.replication.sink;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.peer.Peers;
+import io.nexus.api.peer.v1.TailBatch;
+import io.nexus.api.raft.GroupView;
+import io.nexus.api.replication.Copies;
+import io.nexus.api.replication.FeedListener;
+import io.nexus.api.replication.FeedMetrics;
+import io.nexus.api.replication.FollowState;
+import io.nexus.api.replication.PeerProgress;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.storage.NodeStore;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's copies of the segments that it does not host: follows one upstream in each stream, applies what
+ * comes on one writer thread. The store's write-ahead log makes these writes durable.
+ */
+public final class FeedClient implements Copies, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FeedClient.class);
+    private static final long TICK_MILLIS = 250;
+    private static final int FETCHES_AT_ONCE = 2;
+    private static final long CLOSE_SECONDS = 10;
+
+    private final Ports ports;
+    private final Map<Integer, FollowedStream> followed = new ConcurrentHashMap<>();
+    /** Streams that this node has had to do with: the others are new in the cluster. Writer thread only. */
+    private final BitSet known = new BitSet();
+
+    private final FollowContext context;
+    private @Nullable ScheduledExecutorService writer;
+    private @Nullable ExecutorService repairer;
+
+    /**
+     * What the client works with.
+     *
+     * @param listener hears of every step applied and every install, on the writer thread
+     * @param genesis position of a stream before its first entry, the same on all nodes
+     * @param fatal hears that the store failed: the node must stop
+     */
+    public record Ports(
+            Peers peers,
+            GroupView groups,
+            ClusterView cluster,
+            PeerProgress progress,
+            NodeStore store,
+            FeedListener listener,
+            FeedMetrics metrics,
+            IntFunction<Position> genesis,
+            Consumer<Throwable> fatal) {}
+
+    public FeedClient(Ports ports) {
+        this.ports = ports;
+        Tails tails = new Tails(ports.peers, this::clusterId, this::write, this::batch, this::lost);
+        Upstreams upstreams = new Upstreams(ports.peers, ports.groups, ports.cluster, ports.progress);
+        this.context = new FollowContext(
+                ports.peers,
+                this::clusterId,
+                tails,
+                upstreams,
+                ports.listener,
+                ports.metrics,
+                this::write,
+                this::repair,
+                new FollowContext.FetchLimit(FETCHES_AT_ONCE));
+    }
+
+    /** Starts the writer thread; follows nothing yet but lone segments, which it finds by itself whenever one is made. */
+    public synchronized void start() {
+        for (int stream = 0; stream <= ports.cluster.plan().segmentCount(); stream++) {
+            know(stream);
+        }
+        writer = Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "feed-apply"));
+        repairer = Executors.newSingleThreadExecutor(task -> new Thread(task, "feed-repair"));
+        ScheduledFuture<?> unused =
+                writer.scheduleWithFixedDelay(guarded(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** From the first time on there is a gauge of how far the copy lags. */
+    private void know(int stream) {
+        known.set(stream);
+        ports.metrics.lag(stream, () -> lag(stream));
+    }
+
+    private void followNew() {
+        int streams = ports.cluster.plan().groupCount();
+        for (int stream = known.nextClearBit(0); stream < streams; stream = known.nextClearBit(stream)) {
+            if (ports.groups.group(stream).hosted()) {
+                know(stream);
+            } else {
+                followNow(stream);
+            }
+        }
+    }
+
+    /**
+     * Follows a segment from the position that the store has. Any thread; completes when the stream is the feed's to
+     * write. The segment's group must not run on this node then.
+     */
+    public CompletableFuture<Void> follow(int segment) {
+        return onWriter(() -> followNow(segment));
+    }
+
+    private void followNow(int segment) {
+        if (!known.get(segment)) {
+            know(segment);
+        }
+        if (!followed.containsKey(segment)) {
+            FollowedStream stream =
+                    new FollowedStream(segment, ports.store.segment(segment), ports.genesis.apply(segment), context);
+            followed.put(segment, stream);
+            stream.tick(System.nanoTime());
+        }
+    }
+
+    /** Stops following. Any thread; completes when the feed writes the segment no more: its group may start then. */
+    public CompletableFuture<Void> unfollow(int segment) {
+        return onWriter(() -> {
+            if (!known.get(segment)) {
+                know(segment); // its group is about to start: nobody follows it before that
+            }
+            FollowedStream stream = followed.remove(segment);
+            if (stream != null) {
+                stream.close();
+            }
+        });
+    }
+
+    @Override
+    public @Nullable FollowState state(int segment) {
+        FollowedStream stream = followed.get(segment);
+        return stream == null ? null : stream.state();
+    }
+
+    /** A recount, or a member at an equal position, says that the copy is wrong: it is repaired. Any thread. */
+    public void foundWrong(int segment) {
+        write(() -> {
+            FollowedStream stream = followed.get(segment);
+            if (stream != null) {
+                stream.foundWrong();
+            }
+        });
+    }
+
+    /** False while the segment is followed and its copy is suspect, superseded or being replaced. Any thread. */
+    public boolean intact(int segment) {
+        FollowState state = state(segment);
+        return state == null || state.intact();
+    }
+
+    @Override
+    public long lag(int segment) {
+        Position here = ports.store.segment(segment).position();
+        return here == null ? 0 : Math.max(0, context.upstreams().bestKnown(segment, here.incarnation()) - here.seq());
+    }
+
+    /** Writes nothing after it returned; does not flush. Idempotent. */
+    @Override
+    public synchronized void close() {
+        ScheduledExecutorService writing = writer;
+        ExecutorService repairs = repairer;
+        if (writing == null || repairs == null || writing.isShutdown()) {
+            return;
+        }
+        CompletableFuture<Void> unused = onWriter(() -> {
+            followed.values().forEach(FollowedStream::close);
+            followed.clear();
+            context.tails().close();
+        });
+        writing.shutdown(); // after what is queued
+        repairs.shutdownNow(); // they hold snapshots
+        awaitEnd(repairs);
+        awaitEnd(writing);
+    }
+
+    private void tick() {
+        followNew();
+        long now = System.nanoTime();
+        followed.values().forEach(stream -> stream.tick(now));
+    }
+
+    private void batch(String peer, TailBatch batch) {
+        FollowedStream stream = followed.get(batch.getStream());
+        if (stream != null) {
+            stream.batch(peer, batch);
+        }
+    }
+
+    private void lost(String peer) {
+        followed.values().forEach(stream -> stream.lost(peer));
+    }
+
+    private String clusterId() {
+        return ports.cluster.plan().clusterId();
+    }
+
+    /** Hands over to the writer thread; what comes after close is dropped. */
+    private void write(Runnable task) {
+        ScheduledExecutorService writing = writer;
+        if (writing != null) {
+            try {
+                writing.execute(guarded(task));
+            } catch (RejectedExecutionException e) {
+                return; // closed
+            }
+        }
+    }
+
+    private void repair(Runnable task) {
+        ExecutorService repairs = repairer;
+        if (repairs != null) {
+            try {
+                repairs.execute(guarded(task));
+            } catch (RejectedExecutionException e) {
+                return; // closed
+            }
+        }
+    }
+
+    private CompletableFuture<Void> onWriter(Runnable task) {
+        ScheduledExecutorService writing = writer;
+        if (writing == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the feed was not started"));
+        }
+        try {
+            return CompletableFuture.runAsync(guarded(task), writing);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.completedFuture(null); // closed: nothing is written any more
+        }
+    }
+
+    private Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                ports.fatal.accept(e);
+                throw e;
+            }
+        };
+    }
+
+    private static void awaitEnd(ExecutorService executor) {
+        try {
+            if (!executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                LOG.atError().log("the feed's writer does not end");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.nexus.api.service.allocation;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Holding;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.AddressConflict;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prospect;
+import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Proposes the {@link SessionCommand}s of the RADIUS services, and reads the local rows that tell them where to propose.
+ * Thread-safe, never blocks; futures fail with a {@code ProblemException}.
+ */
+public final class LineLeaseService {
+    private static final Logger LOG = LoggerFactory.getLogger(LineLeaseService.class);
+    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+    private final GroupPorts ports;
+    private final GroupCalls groupCalls;
+    private final Meters meters;
+    private final AllocationMeter allocationMeter;
+
+    /** Counts and times one allocation. */
+    interface AllocationMeter {
+        void measure(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown);
+    }
+
+    LineLeaseService(GroupPorts ports, GroupCalls groupCalls, Meters meters, AllocationMeter allocationMeter) {
+        this.ports = ports;
+        this.groupCalls = groupCalls;
+        this.meters = meters;
+        this.allocationMeter = allocationMeter;
+    }
+
+    /**
+     * One lease of a login.
+     *
+     * @param poolId of a pool or a pool group
+     * @param ip exactly this address; empty for any
+     */
+    public record Request(String poolId, String ip, String mac, Attachment attachment, LoginAttempt attempt) {}
+
+    /** False until the cluster's upgrade is finalized. */
+    public boolean isAvailable() {
+        return ports.router().featureLevel() >= FeatureLevel.LEVEL_1;
+    }
+
+    /** A number that no other call returns, on any node. */
+    public long uniqueNumber() {
+        return CommandIds.after(ports.ids().next());
+    }
+
+    /** From this node's replica. */
+    public CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
+        return AllocationService.guarded(() -> ports.reader().unitsOf(subscriber));
+    }
+
+    /** The pools that this node knows. */
+    public PoolDirectory directory() {
+        return ports.reader().directory();
+    }
+
+    /** True if this node knows a pool or a pool group of that id. */
+    public boolean isKnown(String id) {
+        return ports.groups().here(id) != null || directory().byId(id) != null;
+    }
+
+    /** True if the pool's leader would give the subscriber a reserved address. */
+    public CompletableFuture<Boolean> hasReservation(String subscriber, String poolId, long deadlineNanos) {
+        Function<PoolEntry, Command> question = pool -> new Command.Foresee(
+                new Command.Allocate(pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0));
+        return ports.commands()
+                .submit(poolId, ports.ids().next(), question, deadlineNanos)
+                .handle((done, thrown) -> done != null
+                        && done.decided() instanceof Outcome.Foreseen foreseen
+                        && foreseen.prospect() == Prospect.RESERVED);
+    }
+
+    /** Allocates under the first of the identities that the leader accepts for the login's line. */
+    public CompletableFuture<Granted> login(Request request, List<Identity> identities, long deadlineNanos) {
+        long startNanos = System.nanoTime();
+        return AllocationService.guarded(() -> ports.groups()
+                        .find(request.poolId, deadlineNanos)
+                        .thenCompose(group -> login(request, group, identities.iterator(), deadlineNanos)))
+                .whenComplete(
+                        (granted, thrown) -> allocationMeter.measure(request.poolId, startNanos, granted, thrown));
+    }
+
+    private CompletableFuture<Granted> login(
+            Request request, Optional<GroupEntry> group, Iterator<Identity> identities, long deadlineNanos) {
+        Identity owner = identities.next();
+        GroupWish wish = new GroupWish(
+                owner,
+                RequestRules.mac(request.mac),
+                request.ip,
+                null,
+                request.attempt.leaseSeconds(),
+                false,
+                request.attachment,
+                0,
+                ports.ids().next(),
+                Idempotency.NONE,
+                request.attempt);
+        CompletableFuture<Granted> granted = group.isPresent()
+                ? groupCalls.give(group.get(), wish, deadlineNanos)
+                : ports.commands()
+                        .submit(request.poolId, wish.commandId(), wish::command, deadlineNanos)
+                        .thenApply(done -> new Granted(
+                                new Holding(done.outcome().allocations().get(0), done.pool()),
+                                done.outcome().changed(),
+                                done.token()));
+        return GroupPorts.either(granted, CompletableFuture::completedFuture, problem -> {
+            if (problem.reason() != Reason.VERSION_MISMATCH) {
+                throw problem.exception();
+            }
+            if (!identities.hasNext()) {
+                throw Problem.retry(
+                                Reason.OVERLOADED,
+                                RETRY_AFTER,
+                                "This node has not caught up with the leases of %s. Try again.",
+                                owner.subscriber())
+                        .exception();
+            }
+            return login(request, group, identities, deadlineNanos);
+        });
+    }
+
+    /** Returns the command's outcome, or nothing if the pool has been deleted. */
+    public CompletableFuture<Optional<Outcome>> submit(
+            String poolId, Function<PoolEntry, SessionCommand> command, long deadlineNanos) {
+        return GroupPorts.either(
+                AllocationService.guarded(
+                        () -> ports.commands().submit(poolId, ports.ids().next(), command::apply, deadlineNanos)),
+                done -> CompletableFuture.completedFuture(Optional.of(done.decided())),
+                problem -> problem.reason() == Reason.NO_SUCH_POOL || problem.reason() == Reason.POOL_SEALED
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(problem.exception()));
+    }
+
+    /** Stores a value under a key in a Raft group's log. Within the deduplication window, returns the first value stored. */
+    public CompletableFuture<Long> remember(int segment, long key, long value, long deadlineNanos) {
+        Command command = new DedupCommand.Once(new DedupCommand.Pin(List.of(value)), 0);
+        return AllocationService.guarded(() -> ports.router().submit(segment, key, command, deadlineNanos))
+                .thenApply(decided -> ((Outcome.Pinned) PoolCommands.accepted(decided))
+                        .targets()
+                        .get(0));
+    }
+
+    /** Counts the conflict and logs both sessions. */
+    public void alert(String poolId, AddressConflict conflict) {
+        meters.counter(MetricNames.ADDRESS_CONFLICTS, "pool", poolId).inc();
+        LOG.atWarn()
+                .addKeyValue("pool", poolId)
+                .addKeyValue("address", conflict.address())
+                .addKeyValue("holder", conflict.holder().subscriber())
+                .addKeyValue("holder_bng", conflict.holder().bng())
+                .addKeyValue("holder_session", conflict.holder().sessionId())
+                .addKeyValue("reporter", conflict.reporter().subscriber())
+                .addKeyValue("reporter_bng", conflict.reporter().bng())
+                .addKeyValue("reporter_session", conflict.reporter().sessionId())
+                .log("address conflict: accounting shows two sessions on one address");
+    }
+}

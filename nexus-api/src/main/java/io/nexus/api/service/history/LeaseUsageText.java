@@ -1,0 +1,43 @@
+package io.nexus.api.service.history;
+
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes the line and the RADIUS sessions of a lease for {@code explain}. Pure. */
+final class LeaseUsageText {
+    private LeaseUsageText() {}
+
+    /** Clauses that each begin with a semicolon; empty for a lease that RADIUS has not touched. */
+    static String of(AllocationRow lease) {
+        if (lease.usage().isNone()) {
+            return "";
+        }
+        List<String> clauses = new ArrayList<>();
+        if (!lease.attachment().circuit().isEmpty()) {
+            clauses.add("line " + lease.attachment().circuit());
+        }
+        if (lease.owner().iaid() != 0) {
+            clauses.add("IAID " + Integer.toUnsignedString(lease.owner().iaid()));
+        }
+        for (AccountingSession session : lease.usage().sessions()) {
+            if (session.state() != AccountingSession.State.STOPPED) {
+                clauses.add(clause(session));
+            }
+        }
+        return clauses.isEmpty() ? "" : "; " + String.join("; ", clauses);
+    }
+
+    private static String clause(AccountingSession session) {
+        String id = session.id().isEmpty() ? "" : " " + session.id();
+        String where = session.bng().isAnonymous() ? "" : " at " + session.bng().describe();
+        return switch (session.state()) {
+            case OPEN, STOPPED -> "session" + id + where;
+            case PENDING, PENDING_CREATOR, PENDING_ADOPTER -> "login" + id + where + " has not reported yet";
+            case INHERITED -> "sessions from before the first report may exist";
+            case OVERFLOW -> "further sessions are not listed";
+            case FOREIGN -> "CONFLICT: session" + id + " of " + session.related() + where + " reports it too";
+        };
+    }
+}

@@ -1,0 +1,148 @@
+package io.nexus.api.service.lookup;
+
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Chooses the stored subscriber id that a write acts on; see {@link Ids#spellings}. The state machine compares ids
+ * exactly and no id is rewritten, so the proposer looks the id up first. An id with one spelling needs no lookup.
+ *
+ * <p>The lookup is not atomic with the write. Two concurrent first allocations under different spellings can both
+ * succeed, with different addresses. Thread-safe, never blocks.
+ */
+public final class SubscriberResolver {
+    private static final Demand LINEARIZABLE = new Demand(null, 0, true);
+
+    /** After this time without a leader's confirmation, the write goes on with what the local replica has. */
+    private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Lookups lookups;
+    private final GroupLookups grouped;
+    private final GroupFinder groups;
+
+    public SubscriberResolver(Lookups lookups, GroupFinder groups) {
+        this.lookups = lookups;
+        this.grouped = new GroupLookups(lookups, groups);
+        this.groups = groups;
+    }
+
+    /** For a write that changes an existing allocation in a pool or pool group. */
+    public CompletableFuture<Identity> forUpdate(Identity given, String poolId, long deadlineNanos) {
+        if (Ids.spellings(given.subscriber()).size() == 1) {
+            return CompletableFuture.completedFuture(given);
+        }
+        return held(given.subscriber(), poolId, deadlineNanos)
+                .thenApply(held -> held.isEmpty() ? given : renamed(given, holder(held)));
+    }
+
+    /**
+     * For an allocate or an offer. A MAC address keeps the spelling that it has in other pools, so that one lookup finds
+     * all its allocations. A request for a specific address is renamed only if the other spelling holds that address:
+     * an import must be able to recreate two spellings with two addresses.
+     *
+     * @param ip the requested address; empty for any
+     */
+    public CompletableFuture<Identity> forAllocation(Identity given, String poolId, String ip, long deadlineNanos) {
+        String id = given.subscriber();
+        if (!Ids.isMac(id)) {
+            return CompletableFuture.completedFuture(given);
+        }
+        List<String> poolIds = poolIds(poolId);
+        if (ip.isEmpty() && (isColonForm(id) || lookups.leads(poolIds))) {
+            // A leader has applied every acknowledged write, so it needs no read barrier. BNGs send the colon form, and
+            // a barrier would halve their rate; a lagging replica can only cost them a second address.
+            return lookups.spellingInUse(id, poolIds).thenApply(stored -> renamed(given, stored));
+        }
+        return held(id, poolId, deadlineNanos)
+                .thenCompose(held -> {
+                    if (!ip.isEmpty()) {
+                        return CompletableFuture.completedFuture(contains(held, ip) ? holder(held) : id);
+                    }
+                    return held.isEmpty()
+                            ? lookups.spellingInUse(id, poolIds)
+                            : CompletableFuture.completedFuture(holder(held));
+                })
+                .thenApply(stored -> renamed(given, stored));
+    }
+
+    /**
+     * Runs a release or a decline. Once the first attempt has ended the allocation, a retry may resolve to another
+     * spelling, which the segment rejects as a reused request id. The other spellings are tried then. They cannot change
+     * anything, because the segment already knows the command id.
+     */
+    public <T> CompletableFuture<T> release(
+            Identity given, String poolId, Function<Identity, CompletableFuture<T>> release, long deadlineNanos) {
+        return forUpdate(given, poolId, deadlineNanos).thenCompose(first -> {
+            Iterator<Identity> others = Ids.spellings(given.subscriber()).stream()
+                    .filter(spelling -> !spelling.equals(first.subscriber()))
+                    .map(spelling -> renamed(given, spelling))
+                    .iterator();
+            return untilRecognised(release, first, others);
+        });
+    }
+
+    private static <T> CompletableFuture<T> untilRecognised(
+            Function<Identity, CompletableFuture<T>> release, Identity owner, Iterator<Identity> others) {
+        CompletableFuture<T> attempt = release.apply(owner);
+        return others.hasNext()
+                ? attempt.exceptionallyCompose(thrown -> Problems.of(thrown).reason() == Reason.REQUEST_ID_REUSED
+                        ? untilRecognised(release, others.next(), others)
+                        : attempt)
+                : attempt;
+    }
+
+    /** The allocations of the best matching spelling. Only an exact match is taken from a replica that may lag. */
+    private CompletableFuture<List<Allocation>> held(String id, String poolId, long deadlineNanos) {
+        long now = System.nanoTime();
+        long until = now + Math.min((deadlineNanos - now) / 2, LOOKUP_TIMEOUT_NANOS);
+        return lookup(id, poolId, Demand.LOCAL, List.of(), until)
+                .thenCompose(local -> local.isEmpty() || holder(local).equals(id)
+                        ? CompletableFuture.completedFuture(local)
+                        : lookup(id, poolId, LINEARIZABLE, local, until));
+    }
+
+    /** A failed lookup does not fail the write, which has its own retries and reports its own error. */
+    private CompletableFuture<List<Allocation>> lookup(
+            String id, String poolId, Demand demand, List<Allocation> fallback, long deadlineNanos) {
+        return AllocationService.guarded(() -> grouped.bySubscriber(id, poolId, demand, deadlineNanos))
+                .handle((answer, thrown) -> answer == null ? fallback : answer.allocations());
+    }
+
+    private static boolean isColonForm(String mac) {
+        return mac.indexOf(':') >= 0;
+    }
+
+    private List<String> poolIds(String poolOrGroupId) {
+        GroupEntry group = groups.here(poolOrGroupId);
+        return group == null ? List.of(poolOrGroupId) : group.pools();
+    }
+
+    private static boolean contains(List<Allocation> held, String ip) {
+        Parsed<Prefix> address = AddressText.parseAddressOrPrefix(ip);
+        return address.isOk()
+                && held.stream().anyMatch(allocation -> allocation.prefix().contains(address.get()));
+    }
+
+    private static String holder(List<Allocation> held) {
+        return held.get(0).owner().subscriber();
+    }
+
+    private static Identity renamed(Identity given, String subscriber) {
+        return new Identity(subscriber, given.duid(), given.iaid());
+    }
+}

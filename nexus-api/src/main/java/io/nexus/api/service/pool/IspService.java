@@ -1,0 +1,241 @@
+package io.nexus.api.service.pool;
+
+import static io.nexus.api.service.allocation.AllocationService.guarded;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.Decided;
+import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.directory.CatalogueDirectory;
+import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.lookup.Lookups.Role;
+import io.nexus.api.service.read.CopyAges;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.codec.CommandCodec;
+import io.nexus.statemachine.command.CatalogueCommand.FindIsp;
+import io.nexus.statemachine.command.CatalogueCommand.MergeIsp;
+import io.nexus.statemachine.command.CatalogueCommand.PutIsp;
+import io.nexus.statemachine.command.CatalogueCommand.RemoveIsp;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.FieldProblem;
+import io.nexus.statemachine.model.IspEntry;
+import io.nexus.statemachine.model.IspRules;
+import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.Prefix;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * ISP configurations: decided by the meta group, read from this node's copy of the catalogue. "There is none" is said by
+ * the meta group's owner only. Thread-safe, never blocks; futures fail with ProblemException.
+ */
+public final class IspService {
+    private static final int META = 0;
+    private static final int ANY = -1;
+
+    private final CatalogueDirectory directory;
+    private final CopyAges ages;
+    private final CommandRouter router;
+    private final CommandIds ids;
+    private final CatalogueCalls catalogue;
+
+    public IspService(CatalogueDirectory directory, CopyAges ages, CommandRouter router, CommandIds ids) {
+        this.directory = directory;
+        this.ages = ages;
+        this.router = router;
+        this.ids = ids;
+        this.catalogue = new CatalogueCalls(router, ids);
+    }
+
+    /**
+     * As a caller wrote it.
+     *
+     * @param secondLine {@code allow} or {@code reject}; empty keeps the stored policy
+     * @param partialLogin {@code reject} or {@code admit}; empty keeps the stored policy
+     */
+    public record Request(
+            String id,
+            String name,
+            String realm,
+            List<String> pools,
+            List<String> dns,
+            Map<String, String> radiusAttributes,
+            String secondLine,
+            String partialLogin) {
+        /** Keeps the stored login policy. */
+        public Request(
+                String id,
+                String name,
+                String realm,
+                List<String> pools,
+                List<String> dns,
+                Map<String, String> radiusAttributes) {
+            this(id, name, realm, pools, dns, radiusAttributes, "", "");
+        }
+    }
+
+    /**
+     * What a write did.
+     *
+     * @param created false: there was one of this id
+     * @param token of the catalogue, where it is so from then on
+     */
+    public record Written(IspEntry entry, boolean created, Token token) {}
+
+    public record Read(IspEntry entry, AsOf asOf, String answeredBy) {}
+
+    /** By id. */
+    public record Listed(List<IspEntry> entries, AsOf asOf, String answeredBy) {}
+
+    /** @param ifRevision 0: only if there is none; null: whatever there is */
+    public CompletableFuture<Written> put(Request request, @Nullable Integer ifRevision, long deadlineNanos) {
+        return put(request, ifRevision, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Written> put(
+            Request request, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> {
+            IspSpec spec = spec(request);
+            boolean isKnown = directory.isp(spec.id()) != null;
+            Command command = write(request, new PutIsp(spec, ifRevision == null ? ANY : ifRevision));
+            String body = Arrays.toString(CommandCodec.encode(command));
+            return catalogue
+                    .call("put isp", spec.id(), idempotency, deadlineNanos, body)
+                    .submit(command)
+                    .thenApply(decided -> {
+                        Outcome.IspAccepted accepted = (Outcome.IspAccepted) PoolCommands.accepted(decided);
+                        return new Written(accepted.isp(), accepted.changed() && !isKnown, decided.token());
+                    });
+        });
+    }
+
+    /** Below level 1 every ISP has the default policy, so an omitted policy needs no merge. */
+    private Command write(Request request, PutIsp put) {
+        int level = router.featureLevel();
+        if (put.requiredFeatureLevel() > level) {
+            throw Problem.upgradeRequired("An ISP login policy", put.requiredFeatureLevel(), level)
+                    .exception();
+        }
+        boolean keepSecondLine = request.secondLine.isEmpty();
+        boolean keepPartialLogin = request.partialLogin.isEmpty();
+        return level >= FeatureLevel.LEVEL_1 && (keepSecondLine || keepPartialLogin)
+                ? new MergeIsp(put, keepSecondLine, keepPartialLogin)
+                : put;
+    }
+
+    /**
+     * Deleting what is not there is no error.
+     *
+     * @param ifRevision null: whatever it has
+     * @return token of the catalogue, where the ISP is not any more from then on
+     */
+    public CompletableFuture<Token> delete(String id, @Nullable Integer ifRevision, long deadlineNanos) {
+        return delete(id, ifRevision, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Token> delete(
+            String id, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> {
+            RequestRules.pool("id", id);
+            RemoveIsp command = new RemoveIsp(id, ifRevision == null ? ANY : ifRevision);
+            return catalogue
+                    .call("delete isp", id, idempotency, deadlineNanos, ifRevision)
+                    .submit(command)
+                    .thenApply(decided -> {
+                        PoolCommands.accepted(decided);
+                        return decided.token();
+                    });
+        });
+    }
+
+    public CompletableFuture<Read> get(String id, Requests.Freshness freshness, long deadlineNanos) {
+        return guarded(() -> {
+            RequestRules.pool("id", id);
+            return ages.catalogueOnce(freshness, deadlineNanos).thenCompose(copies -> read(id, copies, deadlineNanos));
+        });
+    }
+
+    private CompletableFuture<Read> read(String id, CopyAges copies, long deadlineNanos) {
+        AsOf here = copies.of(META);
+        IspEntry known = directory.isp(id);
+        if (known != null) {
+            return CompletableFuture.completedFuture(new Read(known, here, ages.selfId()));
+        }
+        return router.submit(META, ids.next(), new FindIsp(id), deadlineNanos).thenApply(decided -> {
+            refuse(decided);
+            return new Read(
+                    ((Outcome.IspAccepted) decided.outcome()).isp(),
+                    new AsOf(
+                            META, decided.token().incarnation(), decided.token().seq(), 0, Role.OWNER),
+                    ages.selfId());
+        });
+    }
+
+    public CompletableFuture<Listed> list(Requests.Freshness freshness, long deadlineNanos) {
+        return ages.catalogueOnce(freshness, deadlineNanos).thenApply(copies -> {
+            AsOf here = copies.of(META);
+            return new Listed(directory.isps(), here, ages.selfId());
+        });
+    }
+
+    /** Those that this node knows, by id. */
+    public List<IspEntry> known() {
+        return directory.isps();
+    }
+
+    private static IspSpec spec(Request request) {
+        List<Prefix> dns = new ArrayList<>();
+        for (String server : request.dns) {
+            Parsed<Prefix> parsed = AddressText.parseAddress(server);
+            String problem = parsed.problem();
+            if (problem != null) {
+                throw Problem.field("dns", "%s", problem).exception();
+            }
+            dns.add(parsed.get());
+        }
+        IspSpec spec = new IspSpec(
+                request.id,
+                request.name,
+                request.realm.toLowerCase(Locale.ROOT),
+                request.pools,
+                dns,
+                request.radiusAttributes,
+                new LoginPolicy(
+                        isAlternative("second_line", request.secondLine, "allow", "reject"),
+                        isAlternative("partial_login", request.partialLogin, "reject", "admit")));
+        List<FieldProblem> problems = IspRules.problems(spec);
+        if (!problems.isEmpty()) {
+            throw Problem.field(problems.get(0).field(), "%s", problems.get(0).message())
+                    .exception();
+        }
+        return spec;
+    }
+
+    private static boolean isAlternative(String field, String given, String byDefault, String alternative) {
+        if (!given.isEmpty() && !given.equalsIgnoreCase(byDefault) && !given.equalsIgnoreCase(alternative)) {
+            throw Problem.field(field, "must be %s or %s", byDefault, alternative)
+                    .exception();
+        }
+        return given.equalsIgnoreCase(alternative);
+    }
+
+    private static void refuse(Decided decided) {
+        if (decided.outcome() instanceof Outcome.Rejected rejected) {
+            throw PoolCommands.problem(rejected);
+        }
+    }
+}

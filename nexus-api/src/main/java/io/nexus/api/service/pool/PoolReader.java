@@ -1,0 +1,103 @@
+package io.nexus.api.service.pool;
+
+import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.history.UnitReader;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.pool.PoolService.PoolView;
+import io.nexus.api.service.read.CopyAges;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Pools and their use, as fresh as a caller wants them. Thread-safe, never blocks. */
+public final class PoolReader {
+    private static final int CATALOGUE = 0;
+
+    private final PoolService pools;
+    private final LookupService lookups;
+
+    public PoolReader(PoolService pools, LookupService lookups) {
+        this.pools = pools;
+        this.lookups = lookups;
+    }
+
+    /** @param asOf of the catalogue and of the pools' segments */
+    public record PoolsSeen(List<PoolView> pools, List<AsOf> asOf) {
+        private static PoolsSeen of(Map<Integer, AsOf> before, List<PoolView> pools) {
+            return new PoolsSeen(pools, CopyAges.pick(before, pools.stream()));
+        }
+    }
+
+    /** One pool; fails with NO_SUCH_POOL. */
+    public CompletableFuture<PoolsSeen> get(String id, Requests.Freshness freshness, long deadlineNanos) {
+        if (freshness.equals(Requests.Freshness.ANY)) {
+            Map<Integer, AsOf> before = pools.ages().now();
+            return pools.get(id, deadlineNanos).thenApply(pool -> PoolsSeen.of(before, List.of(pool)));
+        }
+        String known = RequestRules.pool("id", id);
+        return once(List.of(known), freshness, deadlineNanos).thenApply(copies -> {
+            Map<Integer, AsOf> before = copies.now();
+            List<PoolView> found = pools.known(List.of(known));
+            if (found.isEmpty()) {
+                throw PoolFinder.noSuchPool("id", known);
+            }
+            return PoolsSeen.of(before, found);
+        });
+    }
+
+    /** @param space empty: all spaces */
+    public CompletableFuture<PoolsSeen> list(String space, Requests.Freshness freshness, long deadlineNanos) {
+        return pools.ages()
+                .once(
+                        freshness,
+                        true,
+                        () -> {
+                            Set<Integer> segments = segments(pools.list(space).stream());
+                            segments.add(CATALOGUE);
+                            return segments;
+                        },
+                        deadlineNanos)
+                .thenApply(copies -> PoolsSeen.of(copies.now(), pools.list(space)));
+    }
+
+    /** @param asOf of the catalogue and of the pool's segment */
+    public record ReservationsSeen(List<UnitReader.Reservation> reservations, List<AsOf> asOf) {}
+
+    /** What is reserved in a pool; fails with NO_SUCH_POOL. */
+    public CompletableFuture<ReservationsSeen> reservations(
+            String poolId, Requests.Freshness freshness, long deadlineNanos) {
+        List<String> asked = List.of(RequestRules.pool("pool_id", poolId));
+        return once(asked, freshness, deadlineNanos).thenCompose(copies -> {
+            Map<Integer, AsOf> before = copies.now();
+            return lookups.reservations(poolId)
+                    .thenApply(
+                            found -> new ReservationsSeen(found, CopyAges.pick(before, pools.known(asked).stream())));
+        });
+    }
+
+    private CompletableFuture<CopyAges> once(List<String> asked, Requests.Freshness freshness, long deadlineNanos) {
+        boolean isKnown = !pools.known(asked).isEmpty();
+        return pools.ages().once(freshness, isKnown, () -> concerned(pools.known(asked)), deadlineNanos);
+    }
+
+    /** One that has ended may have been created again, which the catalogue knows. */
+    private static Set<Integer> concerned(List<PoolView> asked) {
+        Set<Integer> segments = segments(asked.stream());
+        if (asked.stream().anyMatch(pool -> pool.use().sealed())) {
+            segments.add(CATALOGUE);
+        }
+        return segments;
+    }
+
+    private static Set<Integer> segments(Stream<PoolView> pools) {
+        Set<Integer> segments = new TreeSet<>();
+        pools.forEach(pool -> segments.add(pool.entry().segment()));
+        return segments;
+    }
+}

@@ -1,0 +1,57 @@
+package io.nexus.api.service.pool;
+
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.model.PoolEntry;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Ends the shrinking of a pool: its segment says that nobody has anything in what it gives up, then the catalogue takes that
+ * away, then the segment hears of it. Each step can be repeated, and a change of mind in between wins or comes too late.
+ * Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
+ */
+public final class PoolShrinking {
+    private static final int META = 0;
+
+    private final PoolFinder finder;
+    private final CommandRouter router;
+    private final CommandIds ids;
+    private final PoolCommands commands;
+
+    public PoolShrinking(PoolFinder finder, CommandRouter router, CommandIds ids) {
+        this.finder = finder;
+        this.router = router;
+        this.ids = ids;
+        this.commands = new PoolCommands(finder, router, ids);
+    }
+
+    /**
+     * Does what can be done now.
+     *
+     * @param pool as the catalogue has it
+     * @return false: not yet, or not any more
+     */
+    public CompletableFuture<Boolean> end(PoolEntry pool, long deadlineNanos) {
+        CompletableFuture<Void> told =
+                finder.isOpen(pool) ? CompletableFuture.completedFuture(null) : commands.open(pool, deadlineNanos);
+        ShrinkPool command = new ShrinkPool(pool.instance(), pool.revision());
+        return told.thenCompose(open -> router.submit(pool.segment(), ids.next(), command, deadlineNanos))
+                .thenCompose(empty -> empty.outcome() instanceof Outcome.Accepted
+                        ? takeAway(command, deadlineNanos)
+                        : CompletableFuture.completedFuture(false));
+    }
+
+    private CompletableFuture<Boolean> takeAway(ShrinkPool command, long deadlineNanos) {
+        return router.submit(META, ids.next(), command, deadlineNanos).thenCompose(decided -> {
+            PoolEntry shrunk = decided.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
+            if (shrunk == null) {
+                return CompletableFuture.completedFuture(false);
+            }
+            finder.keep(shrunk.spec().id(), shrunk);
+            return commands.open(shrunk, deadlineNanos).thenApply(open -> true);
+        });
+    }
+}

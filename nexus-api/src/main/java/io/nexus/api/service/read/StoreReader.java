@@ -1,0 +1,191 @@
+package io.nexus.api.service.read;
+
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.crdt.Branches.Coverage;
+import io.nexus.crdt.Position;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.catalogue.CatalogueKeys;
+import io.nexus.statemachine.codec.PlanCodec;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.CutoffsRow;
+import io.nexus.statemachine.rows.RecoveryRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.SubscriberHash;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.NodeRows;
+import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.NotCached;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Reads allocations out of this node's store. Thread-safe; blocks on disk, but for {@link #readCached}. */
+public final class StoreReader {
+    private static final int META = 0;
+
+    private final NodeStore store;
+    private final PoolDirectory directory;
+
+    public StoreReader(NodeStore store, PoolDirectory directory) {
+        this.store = store;
+        this.directory = directory;
+    }
+
+    @Nullable
+    Position position(int segment) {
+        return store.segment(segment).position();
+    }
+
+    /** False while a rebuilt segment waits for allocations that other copies held: who has nothing there may have something. */
+    boolean isSettled(int segment) {
+        return RecoveryRow.isSettled(store.segment(segment));
+    }
+
+    /** Those that have pools, by the catalogue's rows: the plan that others keep in memory may be a moment behind them. */
+    public Set<Integer> segments() {
+        byte[] plan = store.segment(META).get(CatalogueKeys.plan());
+        return plan == null
+                ? Set.of()
+                : PlanCodec.decode(ByteBuffer.wrap(plan)).segments().boxed().collect(Collectors.toSet());
+    }
+
+    /** What these segments have of it, by segment. */
+    public Map<Integer, List<Allocation>> read(Inquiry inquiry, Set<Integer> segments) {
+        return read(store, inquiry, segments);
+    }
+
+    /**
+     * The same without waiting for a disk.
+     *
+     * @throws NotCached where that would be needed
+     */
+    public Map<Integer, List<Allocation>> readCached(Inquiry inquiry, Set<Integer> segments) {
+        return read(store.cached(), inquiry, segments);
+    }
+
+    private Map<Integer, List<Allocation>> read(NodeRows rows, Inquiry inquiry, Set<Integer> segments) {
+        if (segments.isEmpty()) {
+            return Map.of();
+        }
+        String subscriber = inquiry.subscriber();
+        String space = inquiry.space();
+        Prefix address = inquiry.address();
+        if (subscriber != null) {
+            Map<Integer, List<Allocation>> exact = bySubscriber(rows, subscriber, inquiry.poolId(), segments);
+            return exact.isEmpty() && inquiry.anySpelling()
+                    ? byOtherSpelling(rows, subscriber, inquiry.poolId(), segments)
+                    : exact;
+        }
+        return space != null && address != null ? byAddress(rows, space, address, segments) : Map.of();
+    }
+
+    /** Whether this segment, at this position, reflects the write; NOT_YET too if none of it was named. */
+    Coverage coverage(Inquiry inquiry, Position position) {
+        Token token = inquiry.token();
+        int segment = position.stream();
+        return token == null || token.stream() != segment
+                ? Coverage.NOT_YET
+                : StepWaiters.coverage(store.segment(segment), position, token);
+    }
+
+    /**
+     * True if the pool that was asked for, or one that contains the address, is open in this segment: then no other
+     * segment has a word to say.
+     */
+    public boolean poolOpen(Inquiry inquiry, int segment) {
+        String space = inquiry.space();
+        Prefix address = inquiry.address();
+        String poolId = inquiry.poolId();
+        PoolEntry pool = null;
+        if (space != null && address != null) {
+            pool = directory.containing(space, address);
+        } else if (poolId != null) {
+            pool = directory.byId(poolId);
+        }
+        if (pool == null || pool.segment() != segment) {
+            return false;
+        }
+        PoolDirectory.PoolUse use = directory.use(pool.instance());
+        return use != null && !use.sealed();
+    }
+
+    private Map<Integer, List<Allocation>> byOtherSpelling(
+            NodeRows rows, String subscriber, @Nullable String poolId, Set<Integer> segments) {
+        List<String> spellings = Ids.spellings(subscriber);
+        Map<Integer, List<Allocation>> found = Map.of();
+        for (int i = 1; i < spellings.size() && found.isEmpty(); i++) {
+            found = bySubscriber(rows, spellings.get(i), poolId, segments);
+        }
+        return found;
+    }
+
+    private Map<Integer, List<Allocation>> bySubscriber(
+            NodeRows rows, String subscriber, @Nullable String poolId, Set<Integer> segments) {
+        Map<Integer, List<Allocation>> found = new HashMap<>();
+        long calm = rows.rareMark();
+        rows.holdings(SubscriberHash.of(subscriber), (segment, key, stored) -> {
+            byte[] value = segments.contains(segment) ? held(calm, rows, segment, key, stored) : null;
+            if (value == null) {
+                return;
+            }
+            AllocationRow row = AllocationRow.decode(value);
+            PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+            boolean wanted = row.owner().subscriber().equals(subscriber); // others may have the same hash
+            if (wanted
+                    && pool != null
+                    && (poolId == null || poolId.equals(pool.spec().id()))) {
+                found.computeIfAbsent(segment, s -> new ArrayList<>()).add(row.toAllocation(pool, RowKeys.unit(key)));
+            }
+        });
+        return found;
+    }
+
+    /** Each segment is asked for its own pool: one that this node has not seen end elsewhere must not hide it. */
+    private Map<Integer, List<Allocation>> byAddress(
+            NodeRows rows, String space, Prefix address, Set<Integer> segments) {
+        Map<Integer, List<Allocation>> found = new HashMap<>();
+        long calm = rows.rareMark();
+        for (int segment : segments) {
+            PoolEntry pool = directory.openIn(segment, space, address);
+            Allocation allocation = pool == null ? null : at(calm, rows, segment, pool, address);
+            if (allocation != null) {
+                found.put(segment, List.of(allocation));
+            }
+        }
+        return found;
+    }
+
+    private static @Nullable Allocation at(long calm, NodeRows rows, int segment, PoolEntry pool, Prefix address) {
+        OptionalLong unit = AddressPlan.unitContaining(pool.spec(), address);
+        if (unit.isEmpty()) {
+            return null;
+        }
+        byte[] key = RowKeys.allocation(pool.instance(), unit.getAsLong());
+        byte[] stored = rows.segment(segment).get(key);
+        byte[] row = stored == null ? null : held(calm, rows, segment, key, stored);
+        return row == null ? null : AllocationRow.decode(row).toAllocation(pool, unit.getAsLong());
+    }
+
+    /**
+     * The row of a unit if somebody holds it, else null.
+     *
+     * @param calm the mark before the row was read: as long as it stays, no gateway is being released
+     */
+    private static byte @Nullable [] held(long calm, NodeRows rows, int segment, byte[] key, byte[] stored) {
+        if (calm < 0 || rows.rareMark() != calm) {
+            return CutoffsRow.held(rows.segment(segment), key, stored);
+        }
+        return UnitRow.isAllocation(stored) ? stored : null;
+    }
+}

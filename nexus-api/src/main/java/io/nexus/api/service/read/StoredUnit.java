@@ -1,0 +1,20 @@
+package io.nexus.api.service.read;
+
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import org.jspecify.annotations.Nullable;
+
+/** The row of one unit in this node's replica, which may lag. */
+public record StoredUnit(PoolEntry pool, long unit, UnitRow row) {
+    public Prefix prefix() {
+        return AddressPlan.prefix(pool.spec(), unit);
+    }
+
+    /** The allocation, unless the row is only a right to return or belongs to a DHCPv6 client. */
+    public @Nullable AllocationRow lineLease() {
+        return row instanceof AllocationRow lease && lease.owner().duid().length == 0 ? lease : null;
+    }
+}

@@ -1,0 +1,274 @@
+package io.nexus.api.service.status;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.ClusterView.State;
+import io.nexus.api.cluster.identity.HardSettings;
+import io.nexus.api.error.Problem;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.command.Command.AdmitNode;
+import io.nexus.statemachine.command.Command.IssueToken;
+import io.nexus.statemachine.command.Command.MarkNode;
+import io.nexus.statemachine.command.Command.RosterCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What operators and new nodes ask of the cluster's roster. The meta group decides; the placement then acts on it.
+ * Thread-safe, never blocks; futures fail with a {@code ProblemException}.
+ */
+public final class MembershipService {
+    private static final int META = 0;
+    private static final Duration TOKEN_LIFE = Duration.ofHours(1);
+    private static final Duration TOKEN_LIFE_MAX = Duration.ofDays(30);
+
+    private final ClusterView cluster;
+    private final CommandRouter router;
+    private final CommandIds ids;
+    private final CatalogueCalls catalogue;
+    private final int replication;
+    private final InstantSource clock;
+    private final NodeEntry self;
+
+    /**
+     * @param replication members of a segment by this node's configuration
+     * @param self this node with its configured addresses
+     */
+    public MembershipService(
+            ClusterView cluster,
+            CommandRouter router,
+            CommandIds ids,
+            int replication,
+            InstantSource clock,
+            NodeEntry self) {
+        this.self = self;
+        this.cluster = cluster;
+        this.router = router;
+        this.ids = ids;
+        this.catalogue = new CatalogueCalls(router, ids);
+        this.replication = replication;
+        this.clock = clock;
+    }
+
+    /** @param token tells it to whoever asked, once */
+    public record Issued(String token, long expiresMillis) {}
+
+    /** @param peers peer addresses of the nodes that can tell the plan */
+    public record Joined(String clusterId, List<String> peers) {}
+
+    public record Marked(NodeEntry node, NodeStanding standing) {}
+
+    /** @param ttlSeconds 0: an hour */
+    public CompletableFuture<Issued> createToken(long ttlSeconds, long deadlineNanos) {
+        return createToken(ttlSeconds, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Issued> createToken(long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
+        Duration life = ttlSeconds == 0 ? TOKEN_LIFE : Duration.ofSeconds(ttlSeconds);
+        if (life.isNegative() || life.compareTo(TOKEN_LIFE_MAX) > 0) {
+            throw Problem.field("ttl_seconds", "%d is not between 1 and %d", ttlSeconds, TOKEN_LIFE_MAX.toSeconds())
+                    .exception();
+        }
+        String token = JoinTokens.draw();
+        long expires = clock.millis() + life.toMillis();
+        String hash = JoinTokens.hash(token);
+        return catalogue
+                .call("create token", "", idempotency, deadlineNanos, hash)
+                .submit(new IssueToken(hash, expires))
+                .thenApply(decided -> {
+                    // A caller's retry has drawn another token, and the cluster cannot show the first one again.
+                    if (decided.outcome() instanceof Outcome.Rejected rejected
+                            && rejected.reason() == Reason.REQUEST_ID_REUSED) {
+                        throw Problem.of(
+                                        Reason.REQUEST_ID_REUSED,
+                                        "An earlier attempt of this request created a token, which cannot be shown again and expires unused. Send a new request.")
+                                .exception();
+                    }
+                    PoolCommands.accepted(decided);
+                    return new Issued(token, expires);
+                });
+    }
+
+    /**
+     * @param settings of the new node's configuration
+     * @param members of a segment by that configuration
+     * @param supportedLevel the highest feature level of the new node's build
+     */
+    public CompletableFuture<Joined> join(
+            NodeEntry node, String token, HardSettings settings, int members, int supportedLevel, long deadlineNanos) {
+        ClusterPlan plan = cluster.plan();
+        if (supportedLevel < plan.featureLevel()) {
+            throw Problem.of(
+                            Reason.MEMBERSHIP_REFUSED,
+                            "node %s supports only feature level %d, but the cluster is at level %d: upgrade the node first",
+                            node.name(),
+                            supportedLevel,
+                            plan.featureLevel())
+                    .exception();
+        }
+        for (HardSettings.Difference difference : HardSettings.of(plan).differences(settings)) {
+            throw Problem.field(
+                            "settings",
+                            "%s is %s in this cluster but %s on the new node: give it the same",
+                            difference.key(),
+                            difference.mine(),
+                            difference.other())
+                    .exception();
+        }
+        if (members != replication) {
+            throw Problem.field(
+                            "replication",
+                            "hashring.replication is %d in this cluster but %d on the new node: give it the same",
+                            replication,
+                            members)
+                    .exception();
+        }
+        refuseWhileMoving(plan);
+        refuseUnreachable(plan, node);
+        return decide(new AdmitNode(node, JoinTokens.hash(token)), deadlineNanos)
+                .thenApply(done -> new Joined(
+                        plan.clusterId(),
+                        plan.nodes().stream().map(NodeEntry::peerAddr).toList()));
+    }
+
+    /** The new node would dial this one at the recorded address and wait there forever. */
+    private void refuseWhileMoving(ClusterPlan plan) {
+        NodeEntry recorded = plan.node(self.nodeId()).orElse(self);
+        if (recorded.hasSameInternalAddresses(self)) {
+            return;
+        }
+        if (plan.featureLevel() < FeatureLevel.LEVEL_1) {
+            throw Problem.upgradeRequired(
+                            "Joining node " + recorded.name() + " at its new address",
+                            FeatureLevel.LEVEL_1,
+                            plan.featureLevel())
+                    .exception();
+        }
+        throw Problem.retry(
+                        Reason.NODE_STARTING,
+                        Duration.ofSeconds(1),
+                        "the cluster has not recorded the new address of node %s yet",
+                        recorded.name())
+                .exception();
+    }
+
+    /** A node without peers in its configuration advertises 127.0.0.1 by default. */
+    private static void refuseUnreachable(ClusterPlan plan, NodeEntry node) {
+        for (NodeEntry other : plan.nodes()) {
+            if (node.onLoopback() && !other.onLoopback()) {
+                throw Problem.field(
+                                "raft_addr",
+                                "%s is where the other nodes do not reach it: set cluster.advertise_host on the new node",
+                                node.raftAddr())
+                        .exception();
+            }
+            if (!node.onLoopback() && other.onLoopback()) {
+                throw Problem.of(
+                                Reason.MEMBERSHIP_REFUSED,
+                                "node %s is known as %s, where a node on another machine cannot reach it: restart that"
+                                        + " node with cluster.advertise_host set, then join again",
+                                other.name(),
+                                other.raftAddr())
+                        .exception();
+            }
+        }
+    }
+
+    public CompletableFuture<Marked> drain(String node, boolean undo, long deadlineNanos) {
+        return drain(node, undo, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Marked> drain(String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
+        NodeEntry entry = find(node);
+        CatalogueCalls.Call call = catalogue.call("drain", node, idempotency, deadlineNanos, entry.nodeId(), undo);
+        return undo
+                ? mark(call, entry, NodeStanding.DRAINING, NodeStanding.ACTIVE)
+                : mark(call, entry, NodeStanding.ACTIVE, NodeStanding.DRAINING);
+    }
+
+    public CompletableFuture<Marked> leave(String node, boolean undo, long deadlineNanos) {
+        return leave(node, undo, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Marked> leave(String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
+        NodeEntry entry = find(node);
+        NodeStanding now = cluster.changes().standing(entry.nodeId());
+        CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, deadlineNanos, entry.nodeId(), undo);
+        return undo
+                ? mark(call, entry, NodeStanding.LEAVING, NodeStanding.ACTIVE)
+                : mark(call, entry, now, NodeStanding.LEAVING);
+    }
+
+    /** Refused while the node answers this one. */
+    public CompletableFuture<Marked> remove(String node, long deadlineNanos) {
+        return remove(node, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Marked> remove(String node, Idempotency idempotency, long deadlineNanos) {
+        NodeEntry entry = find(node);
+        if (cluster.liveness(entry.nodeId()).state() == State.UP) {
+            throw Problem.of(
+                            Reason.MEMBERSHIP_REFUSED,
+                            "node %s is not dead, it answers: let it leave, or stop it first",
+                            entry.name())
+                    .exception();
+        }
+        NodeStanding now = cluster.changes().standing(entry.nodeId());
+        return mark(
+                catalogue.call("remove", node, idempotency, deadlineNanos, entry.nodeId()),
+                entry,
+                now,
+                NodeStanding.REMOVED);
+    }
+
+    private static CompletableFuture<Marked> mark(
+            CatalogueCalls.Call call, NodeEntry entry, NodeStanding expected, NodeStanding wanted) {
+        return call.submit(new MarkNode(entry.nodeId(), expected, wanted))
+                .thenApply(PoolCommands::accepted)
+                .thenApply(done -> new Marked(entry, wanted));
+    }
+
+    private NodeEntry find(String node) {
+        return find(cluster, node);
+    }
+
+    /** @param node name, id or address; empty: the one that answers */
+    public static NodeEntry find(ClusterView cluster, String node) {
+        List<NodeEntry> nodes = cluster.plan().nodes();
+        String wanted = node.isEmpty() ? cluster.selfId() : node;
+        return nodes.stream()
+                .filter(entry -> entry.nodeId().equals(wanted)
+                        || entry.name().equals(wanted)
+                        || entry.peerAddr().equals(wanted)
+                        || entry.grpcAddr().equals(wanted))
+                .findFirst()
+                .orElseThrow(() -> Problem.field(
+                                "node",
+                                "\"%s\" is no node of this cluster, they are: %s",
+                                wanted,
+                                String.join(
+                                        ", ",
+                                        nodes.stream().map(NodeEntry::name).toList()))
+                        .exception());
+    }
+
+    private CompletableFuture<Outcome.Accepted> decide(RosterCommand command, long deadlineNanos) {
+        return router.submit(META, ids.next(), command, deadlineNanos).thenApply(decided -> {
+            if (decided.outcome() instanceof Outcome.Rejected rejected) {
+                throw PoolCommands.problem(rejected);
+            }
+            return (Outcome.Accepted) decided.outcome();
+        });
+    }
+}

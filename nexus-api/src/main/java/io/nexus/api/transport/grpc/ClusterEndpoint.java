@@ -1,0 +1,155 @@
+package io.nexus.api.transport.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.cluster.identity.HardSettings;
+import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.ClusterMapper;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.status.ClusterService;
+import io.nexus.api.service.status.MembershipService;
+import io.nexus.api.service.status.MembershipService.Marked;
+import io.nexus.api.v1.ClusterServiceGrpc;
+import io.nexus.api.v1.CreateJoinTokenRequest;
+import io.nexus.api.v1.CreateJoinTokenResponse;
+import io.nexus.api.v1.DrainNodeRequest;
+import io.nexus.api.v1.HashringRequest;
+import io.nexus.api.v1.HashringResponse;
+import io.nexus.api.v1.JoinRequest;
+import io.nexus.api.v1.JoinResponse;
+import io.nexus.api.v1.LeaveNodeRequest;
+import io.nexus.api.v1.NodeChange;
+import io.nexus.api.v1.RemoveNodeRequest;
+import io.nexus.api.v1.StatusRequest;
+import io.nexus.api.v1.StatusResponse;
+import io.nexus.statemachine.model.NodeEntry;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** {@code nexus.v1.ClusterService}. */
+public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
+    private final ClusterService cluster;
+    private final MembershipService membership;
+
+    public ClusterEndpoint(ClusterService cluster, MembershipService membership) {
+        this.cluster = cluster;
+        this.membership = membership;
+    }
+
+    @Override
+    public void join(JoinRequest request, StreamObserver<JoinResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> membership.join(
+                        entry(request),
+                        request.getToken(),
+                        settings(request),
+                        request.getReplication(),
+                        request.getSupportedFeatureLevel(),
+                        deadline),
+                joined -> JoinResponse.newBuilder()
+                        .setClusterId(joined.clusterId())
+                        .addAllPeers(joined.peers())
+                        .build());
+    }
+
+    private static NodeEntry entry(JoinRequest request) {
+        NodeEntry entry = new NodeEntry(
+                request.getNodeId(),
+                request.getName(),
+                request.getAddress(),
+                request.getRaftAddr(),
+                request.getGrpcAddr(),
+                request.getHttpAddr());
+        List<String> all = List.of(
+                entry.nodeId(), entry.name(), entry.peerAddr(), entry.raftAddr(), entry.grpcAddr(), entry.httpAddr());
+        if (all.stream().anyMatch(String::isBlank)) {
+            throw Problem.field("address", "a new node says its id, its name and all its addresses")
+                    .exception();
+        }
+        return entry;
+    }
+
+    private static HardSettings settings(JoinRequest request) {
+        try {
+            return new HardSettings(
+                    null,
+                    request.getSegments(),
+                    request.getHashSeed(),
+                    request.getFormatVersion(),
+                    request.getVirtualNodes());
+        } catch (IllegalArgumentException e) {
+            throw Problem.field("settings", "%s", String.valueOf(e.getMessage()))
+                    .exception();
+        }
+    }
+
+    @Override
+    public void createJoinToken(CreateJoinTokenRequest request, StreamObserver<CreateJoinTokenResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> membership.createToken(
+                        request.getTtlSeconds(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
+                issued -> CreateJoinTokenResponse.newBuilder()
+                        .setToken(issued.token())
+                        .setExpiresAtMs(issued.expiresMillis())
+                        .build());
+    }
+
+    @Override
+    public void drainNode(DrainNodeRequest request, StreamObserver<NodeChange> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> membership.drain(
+                        request.getNode(),
+                        request.getUndo(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
+                ClusterEndpoint::change);
+    }
+
+    @Override
+    public void leaveNode(LeaveNodeRequest request, StreamObserver<NodeChange> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> membership.leave(
+                        request.getNode(),
+                        request.getUndo(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
+                ClusterEndpoint::change);
+    }
+
+    @Override
+    public void removeNode(RemoveNodeRequest request, StreamObserver<NodeChange> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> membership.remove(
+                        request.getNode(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
+                ClusterEndpoint::change);
+    }
+
+    private static NodeChange change(Marked marked) {
+        return NodeChange.newBuilder()
+                .setNodeId(marked.node().nodeId())
+                .setName(marked.node().name())
+                .setStanding(marked.standing().name())
+                .build();
+    }
+
+    @Override
+    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
+        Calls.answer(observer, () -> CompletableFuture.completedFuture(cluster.status()), ClusterMapper::response);
+    }
+
+    @Override
+    public void getHashring(HashringRequest request, StreamObserver<HashringResponse> observer) {
+        Calls.answer(observer, () -> CompletableFuture.completedFuture(cluster.hashring()), ClusterMapper::response);
+    }
+}

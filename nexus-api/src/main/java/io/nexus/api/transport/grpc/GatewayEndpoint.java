@@ -1,0 +1,31 @@
+package io.nexus.api.transport.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.mapping.QueryMapper;
+import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.v1.GatewayServiceGrpc;
+import io.nexus.api.v1.ReleaseGatewayRequest;
+import io.nexus.api.v1.ReleaseGatewayResponse;
+
+/** {@code nexus.v1.GatewayService}. */
+public final class GatewayEndpoint extends GatewayServiceGrpc.GatewayServiceImplBase {
+    private final GatewayService gateways;
+
+    public GatewayEndpoint(GatewayService gateways) {
+        this.gateways = gateways;
+    }
+
+    @Override
+    public void releaseGateway(ReleaseGatewayRequest request, StreamObserver<ReleaseGatewayResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> gateways.release(
+                        request.getGatewayId(),
+                        request.getPoolId(),
+                        request.getRequestId(),
+                        request.getRetryAgeMs(),
+                        deadline),
+                QueryMapper::response);
+    }
+}

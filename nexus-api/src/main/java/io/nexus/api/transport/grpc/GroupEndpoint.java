@@ -1,0 +1,101 @@
+package io.nexus.api.transport.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.mapping.CatalogueMapper;
+import io.nexus.api.mapping.ProtoMapper;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.pool.GroupService;
+import io.nexus.api.service.pool.GroupService.GroupView;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.v1.CreateGroupRequest;
+import io.nexus.api.v1.DeleteGroupRequest;
+import io.nexus.api.v1.DeleteGroupResponse;
+import io.nexus.api.v1.GetGroupRequest;
+import io.nexus.api.v1.Group;
+import io.nexus.api.v1.GroupServiceGrpc;
+import io.nexus.api.v1.ListGroupsRequest;
+import io.nexus.api.v1.ListGroupsResponse;
+import io.nexus.api.v1.UpdateGroupRequest;
+
+/** {@code nexus.v1.GroupService}. */
+public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
+    private static final int ANY = -1;
+
+    private final GroupService groups;
+    private final PoolService pools;
+
+    public GroupEndpoint(GroupService groups, PoolService pools) {
+        this.groups = groups;
+        this.pools = pools;
+    }
+
+    @Override
+    public void createGroup(CreateGroupRequest request, StreamObserver<Group> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> groups.create(
+                        request.getId(),
+                        request.getPoolsList(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
+                CatalogueMapper::written);
+    }
+
+    @Override
+    public void getGroup(GetGroupRequest request, StreamObserver<Group> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> groups.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                seen -> {
+                    GroupView group = seen.groups().get(0);
+                    return CatalogueMapper.group(
+                                    group, pools.known(group.entry().pools()))
+                            .toBuilder()
+                            .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
+                            .build();
+                });
+    }
+
+    @Override
+    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> groups.list(ProtoMapper.freshness(request.getConsistency()), deadline),
+                seen -> ListGroupsResponse.newBuilder()
+                        .addAllGroups(seen.groups().stream()
+                                .map(CatalogueMapper::group)
+                                .toList())
+                        .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
+                        .build());
+    }
+
+    @Override
+    public void updateGroup(UpdateGroupRequest request, StreamObserver<Group> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        int revision = request.hasIfRevision() ? request.getIfRevision() : ANY;
+        Calls.answer(
+                observer,
+                () -> groups.update(
+                        request.getId(),
+                        request.getPoolsList(),
+                        revision,
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
+                CatalogueMapper::written);
+    }
+
+    @Override
+    public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> groups.delete(
+                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
+                token -> DeleteGroupResponse.newBuilder()
+                        .setToken(token.encode())
+                        .build());
+    }
+}

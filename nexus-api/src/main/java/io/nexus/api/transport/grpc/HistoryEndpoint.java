@@ -1,0 +1,60 @@
+package io.nexus.api.transport.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.HistoryMapper;
+import io.nexus.api.mapping.ProtoMapper;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.allocation.OutlookService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.v1.ExplainRequest;
+import io.nexus.api.v1.ExplainResponse;
+import io.nexus.api.v1.HistoryServiceGrpc;
+import io.nexus.api.v1.WhoHadRequest;
+import io.nexus.api.v1.WhoHadResponse;
+
+/** {@code nexus.v1.HistoryService}. */
+public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImplBase {
+    private final LookupService lookups;
+    private final OutlookService outlooks;
+
+    public HistoryEndpoint(LookupService lookups, OutlookService outlooks) {
+        this.lookups = lookups;
+        this.outlooks = outlooks;
+    }
+
+    @Override
+    public void whoHad(WhoHadRequest request, StreamObserver<WhoHadResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> lookups.whoHad(
+                        new Requests.Past(request.getIp(), request.getSpace(), request.getFromMs(), request.getToMs()),
+                        ProtoMapper.freshness(request.getConsistency()),
+                        deadline),
+                HistoryMapper::response);
+    }
+
+    @Override
+    public void explain(ExplainRequest request, StreamObserver<ExplainResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> {
+                    if (!request.getPoolId().isEmpty()) {
+                        return outlooks.foresee(HistoryMapper.request(request), deadline)
+                                .thenCombine(
+                                        lookups.explainSubscriber(request.getSubscriberId(), deadline),
+                                        (outlook, explained) -> explained.with(outlook));
+                    }
+                    if (request.getIp().isEmpty() == request.getSubscriberId().isEmpty()) {
+                        throw Problem.field("ip", "give either ip or subscriber_id")
+                                .exception();
+                    }
+                    return request.getIp().isEmpty()
+                            ? lookups.explainSubscriber(request.getSubscriberId(), deadline)
+                            : lookups.explainAddress(request.getIp(), request.getSpace(), deadline);
+                },
+                HistoryMapper::response);
+    }
+}

@@ -1,0 +1,130 @@
+package io.nexus.api.transport.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.mapping.PoolMapper;
+import io.nexus.api.mapping.ProtoMapper;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.pool.PoolReader;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.DeletePoolRequest;
+import io.nexus.api.v1.DeletePoolResponse;
+import io.nexus.api.v1.GetPoolRequest;
+import io.nexus.api.v1.ListPoolsRequest;
+import io.nexus.api.v1.ListPoolsResponse;
+import io.nexus.api.v1.ListReservationsRequest;
+import io.nexus.api.v1.ListReservationsResponse;
+import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.PoolServiceGrpc;
+import io.nexus.api.v1.ReserveRequest;
+import io.nexus.api.v1.ReserveResponse;
+import io.nexus.api.v1.UnreserveRequest;
+import io.nexus.api.v1.UpdatePoolRequest;
+
+/** {@code nexus.v1.PoolService}. */
+public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
+    private final PoolService pools;
+    private final PoolReader reader;
+
+    public PoolEndpoint(PoolService pools, LookupService lookups) {
+        this.pools = pools;
+        this.reader = new PoolReader(pools, lookups);
+    }
+
+    @Override
+    public void createPool(CreatePoolRequest request, StreamObserver<Pool> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> pools.create(
+                        ProtoMapper.request(request.getSpec()),
+                        request.getNode(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
+                created -> PoolMapper.written(created.pool(), created.token()));
+    }
+
+    @Override
+    public void getPool(GetPoolRequest request, StreamObserver<Pool> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> reader.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                seen -> ProtoMapper.pool(seen.pools().get(0)).toBuilder()
+                        .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
+                        .build());
+    }
+
+    @Override
+    public void listPools(ListPoolsRequest request, StreamObserver<ListPoolsResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> reader.list(request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                seen -> ListPoolsResponse.newBuilder()
+                        .addAllPools(
+                                seen.pools().stream().map(ProtoMapper::pool).toList())
+                        .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
+                        .setAnsweredBy(pools.ages().selfId())
+                        .build());
+    }
+
+    @Override
+    public void updatePool(UpdatePoolRequest request, StreamObserver<Pool> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> pools.update(
+                        PoolMapper.request(request),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
+                changed -> PoolMapper.written(changed.pool(), changed.token()));
+    }
+
+    @Override
+    public void reserve(ReserveRequest request, StreamObserver<ReserveResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> pools.reserve(
+                        PoolMapper.request(request),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
+                reserved -> PoolMapper.changed(reserved.changed(), reserved.token()));
+    }
+
+    @Override
+    public void unreserve(UnreserveRequest request, StreamObserver<ReserveResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> pools.unreserve(
+                        request.getPoolId(),
+                        request.getIp(),
+                        Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                        deadline),
+                done -> PoolMapper.changed(done.changed(), done.token()));
+    }
+
+    @Override
+    public void listReservations(ListReservationsRequest request, StreamObserver<ListReservationsResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> reader.reservations(
+                        request.getPoolId(), ProtoMapper.freshness(request.getConsistency()), deadline),
+                seen -> PoolMapper.reservations(seen.reservations(), seen.asOf()));
+    }
+
+    @Override
+    public void deletePool(DeletePoolRequest request, StreamObserver<DeletePoolResponse> observer) {
+        long deadline = DeadlineInterceptor.deadlineNanos();
+        Calls.answer(
+                observer,
+                () -> pools.delete(
+                        request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
+                token ->
+                        DeletePoolResponse.newBuilder().setToken(token.encode()).build());
+    }
+}

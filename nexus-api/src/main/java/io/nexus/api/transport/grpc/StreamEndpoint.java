@@ -1,0 +1,120 @@
+package io.nexus.api.transport.grpc;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.error.GrpcErrors;
+import io.nexus.api.error.Problem;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.v1.CallBatch;
+import io.nexus.api.v1.ReplyBatch;
+import io.nexus.api.v1.StreamServiceGrpc;
+import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * {@code nexus.v1.StreamService}: many calls on one stream. What a call costs beyond its work is a share of a message, and
+ * of a wake-up of the thread that writes the answers of all streams.
+ */
+public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBase implements AutoCloseable {
+    private final StreamedCalls calls;
+    private final Means means;
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "stream-writer");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final Set<CallStream> streams = ConcurrentHashMap.newKeySet();
+    private volatile boolean stopped;
+
+    /**
+     * What bounds the streams.
+     *
+     * @param streams at a time
+     * @param open calls of one stream that are not answered; beyond them nothing more is read of it
+     * @param callsInMessage at most
+     * @param defaultTimeout of a call that names none
+     * @param maxTimeout of a call that names a longer one
+     */
+    public record Limits(int streams, int open, int callsInMessage, Duration defaultTimeout, Duration maxTimeout) {
+        private static final int STREAMS = 1_024;
+        private static final int OPEN = 1_024;
+        private static final int CALLS_IN_MESSAGE = 512;
+
+        public Limits(Duration defaultTimeout, Duration maxTimeout) {
+            this(STREAMS, OPEN, CALLS_IN_MESSAGE, defaultTimeout, maxTimeout);
+        }
+    }
+
+    /** What the streams share. */
+    record Means(Executor writer, Executor lookups, Limits limits, StreamMeters meters) {}
+
+    public StreamEndpoint(AllocationService allocations, LookupService lookups, Limits limits, Meters meters) {
+        this.calls = new StreamedCalls(allocations, lookups);
+        StreamMeters counted = new StreamMeters(meters);
+        this.means = new Means(writer, lookups::together, limits, counted);
+        counted.gauges(
+                streams::size, () -> streams.stream().mapToInt(CallStream::open).sum());
+    }
+
+    @Override
+    public StreamObserver<CallBatch> calls(StreamObserver<ReplyBatch> replies) {
+        ServerCallStreamObserver<ReplyBatch> out = (ServerCallStreamObserver<ReplyBatch>) replies;
+        if (stopped || streams.size() >= means.limits().streams()) {
+            out.onError(GrpcErrors.of(stopped ? stopping() : tooMany()));
+            return new Nobody();
+        }
+        CallStream[] self = new CallStream[1];
+        CallStream stream = new CallStream(out, calls, means, () -> streams.remove(self[0]));
+        self[0] = stream;
+        streams.add(stream);
+        stream.begin();
+        if (stopped) {
+            stream.stop(stopping());
+        }
+        return stream;
+    }
+
+    private Problem tooMany() {
+        return Problem.retry(
+                Reason.OVERLOADED,
+                Duration.ofSeconds(1),
+                "this node serves %d streams, its limit: use one for many calls, or ask another node",
+                means.limits().streams());
+    }
+
+    private static Problem stopping() {
+        return Problem.of(Reason.NODE_STOPPING, "this node stops: go on at another one");
+    }
+
+    /** No new streams; each one ends when what was read of it is answered. */
+    public void drain() {
+        stopped = true;
+        streams.forEach(stream -> stream.stop(stopping()));
+    }
+
+    /** Ends the writer; replies that did not leave are lost. */
+    @Override
+    public void close() {
+        drain();
+        writer.shutdown();
+    }
+
+    /** Hears what is sent on a stream that was refused. */
+    private static final class Nobody implements StreamObserver<CallBatch> {
+        @Override
+        public void onNext(CallBatch batch) {}
+
+        @Override
+        public void onError(Throwable gone) {}
+
+        @Override
+        public void onCompleted() {}
+    }
+}

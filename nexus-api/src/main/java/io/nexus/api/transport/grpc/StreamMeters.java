@@ -1,0 +1,40 @@
+package io.nexus.api.transport.grpc;
+
+import com.codahale.metrics.Counter;
+import io.grpc.Status;
+import io.nexus.api.error.GrpcErrors;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.v1.Reply;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
+
+/** What is counted of streamed calls. Thread-safe. */
+final class StreamMeters {
+    private final Meters meters;
+    private final Map<Integer, Counter> byCode = new ConcurrentHashMap<>();
+
+    StreamMeters(Meters meters) {
+        this.meters = meters;
+    }
+
+    void gauges(IntSupplier streams, IntSupplier open) {
+        meters.gauge(MetricNames.STREAMS, streams::getAsInt);
+        meters.gauge(MetricNames.STREAM_CALLS_OPEN, open::getAsInt);
+    }
+
+    void replied(Reply reply) {
+        if (reply.hasError()) {
+            meters.refused(GrpcErrors.reason(reply.getError()));
+        }
+        int code = reply.hasError() ? reply.getError().getCode() : Status.Code.OK.value();
+        byCode.computeIfAbsent(
+                        code,
+                        number -> meters.counter(
+                                MetricNames.STREAM_CALLS,
+                                "code",
+                                Status.fromCodeValue(number).getCode().name()))
+                .inc();
+    }
+}

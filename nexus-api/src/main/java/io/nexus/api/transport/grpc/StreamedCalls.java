@@ -1,0 +1,111 @@
+package io.nexus.api.transport.grpc;
+
+import io.nexus.api.error.GrpcErrors;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.mapping.ProtoMapper;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.v1.Call;
+import io.nexus.api.v1.LookupByIPRequest;
+import io.nexus.api.v1.LookupRequest;
+import io.nexus.api.v1.Reply;
+import java.util.concurrent.CompletableFuture;
+
+/** Makes the calls that come on a stream, as {@link AllocationEndpoint} makes those that come alone. Thread-safe. */
+final class StreamedCalls {
+    private final AllocationService allocations;
+    private final LookupService lookups;
+
+    StreamedCalls(AllocationService allocations, LookupService lookups) {
+        this.allocations = allocations;
+        this.lookups = lookups;
+    }
+
+    static boolean isLookup(Call call) {
+        return call.hasLookupBySubscriber() || call.hasLookupByIp();
+    }
+
+    /** The future never fails: an error is a reply. */
+    CompletableFuture<Reply> reply(Call call, long deadlineNanos) {
+        CompletableFuture<Reply.Builder> answer;
+        try {
+            answer = answer(call, deadlineNanos);
+        } catch (RuntimeException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        return answer.handle((reply, thrown) -> (thrown == null ? reply : error(Problems.of(thrown)))
+                .setId(call.getId())
+                .build());
+    }
+
+    private CompletableFuture<Reply.Builder> answer(Call call, long deadline) {
+        return switch (call.getRequestCase()) {
+            case ALLOCATE ->
+                allocations
+                        .allocate(
+                                ProtoMapper.request(call.getAllocate()),
+                                call.getAllocate().getRetryAgeMs(),
+                                deadline)
+                        .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
+            case OFFER ->
+                allocations
+                        .offer(
+                                ProtoMapper.request(call.getOffer()),
+                                call.getOffer().getRetryAgeMs(),
+                                deadline)
+                        .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
+            case CONFIRM ->
+                allocations
+                        .confirm(
+                                ProtoMapper.request(call.getConfirm()),
+                                call.getConfirm().getRetryAgeMs(),
+                                deadline)
+                        .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
+            case RENEW ->
+                allocations
+                        .renew(
+                                ProtoMapper.request(call.getRenew()),
+                                call.getRenew().getRetryAgeMs(),
+                                deadline)
+                        .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
+            case RELEASE ->
+                allocations
+                        .release(
+                                ProtoMapper.request(call.getRelease()),
+                                call.getRelease().getRetryAgeMs(),
+                                deadline)
+                        .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
+            case DECLINE ->
+                allocations
+                        .decline(
+                                ProtoMapper.request(call.getDecline()),
+                                call.getDecline().getRetryAgeMs(),
+                                deadline)
+                        .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
+            case LOOKUP_BY_SUBSCRIBER -> bySubscriber(call.getLookupBySubscriber(), deadline);
+            case LOOKUP_BY_IP -> byAddress(call.getLookupByIp(), deadline);
+            case REQUEST_NOT_SET ->
+                CompletableFuture.failedFuture(
+                        Problem.field("request", "is missing: a call is one of those of AllocationService")
+                                .exception());
+        };
+    }
+
+    private CompletableFuture<Reply.Builder> bySubscriber(LookupRequest request, long deadline) {
+        String pool = request.getPoolId().isEmpty() ? null : request.getPoolId();
+        return lookups.bySubscriber(
+                        request.getSubscriberId(), pool, ProtoMapper.freshness(request.getConsistency()), deadline)
+                .thenApply(found -> Reply.newBuilder().setLookedUp(ProtoMapper.response(found)));
+    }
+
+    private CompletableFuture<Reply.Builder> byAddress(LookupByIPRequest request, long deadline) {
+        return lookups.byAddress(
+                        request.getIp(), request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline)
+                .thenApply(found -> Reply.newBuilder().setLookedUp(ProtoMapper.response(found)));
+    }
+
+    static Reply.Builder error(Problem problem) {
+        return Reply.newBuilder().setError(GrpcErrors.status(problem));
+    }
+}

@@ -1,0 +1,246 @@
+package io.nexus.api.transport.http.json;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.service.Holding;
+import io.nexus.api.service.directory.PoolForecast;
+import io.nexus.api.service.pool.LeavingLeases;
+import io.nexus.api.service.pool.PoolService.PoolView;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolOptions;
+import io.nexus.statemachine.model.PoolRange;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Prefix;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Allocations and pools as the gateways under /api/v1 read them: {@code ip} is a bare address, times are RFC 3339, and
+ * what is not there is left out.
+ */
+public final class ApiV1Json {
+    private static final HexFormat MAC = HexFormat.ofDelimiter(":");
+    private static final HexFormat DUID = HexFormat.of();
+    /** What a pool shows and nobody can set. */
+    public static final Set<String> POOL_STATE = Set.of(
+            "instance",
+            "segment",
+            "node_id",
+            "size",
+            "allocated",
+            "resting",
+            "utilization",
+            "threshold_crossed",
+            "state",
+            "shrinking",
+            "forecast",
+            "as_of");
+
+    private ApiV1Json() {}
+
+    /** @param owner of a pool: the node that decides about the allocation, null while it is unknown */
+    public static ObjectNode allocation(Holding holding, Function<PoolEntry, @Nullable String> owner) {
+        ObjectNode json = allocation(holding);
+        String node = holding.pool() == null ? null : owner.apply(holding.pool());
+        return node == null ? json : json.put("node_id", node);
+    }
+
+    public static ObjectNode allocation(Holding holding) {
+        Allocation allocation = holding.allocation();
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("pool_id", allocation.poolId())
+                .put("subscriber_id", holding.subscriber())
+                .put("ip", allocation.prefix().address())
+                .put("prefix", allocation.prefix().length())
+                .put("timestamp", time(allocation.allocatedAtMillis()))
+                .put("alloc_type", allocation.type().name().toLowerCase(Locale.ROOT))
+                .put("epoch", allocation.causalLength());
+        if (!holding.otherStoredSubscriber().isEmpty()) {
+            json.put("stored_subscriber_id", holding.otherStoredSubscriber());
+        }
+        if (allocation.stage().isOffer()) {
+            json.put("state", "offered");
+        }
+        if (allocation.expiresAtMillis() != 0) {
+            json.put("ttl", (allocation.expiresAtMillis() - allocation.renewedAtMillis() + 999) / 1_000);
+            json.put("expires_at", time(allocation.expiresAtMillis()));
+            json.put("last_renewed", time(allocation.renewedAtMillis()));
+        }
+        if (allocation.mac().length > 0) {
+            json.put("mac", MAC.formatHex(allocation.mac()));
+        }
+        if (allocation.owner().duid().length > 0) {
+            json.put("duid", DUID.formatHex(allocation.owner().duid()));
+            json.put("iaid", Integer.toUnsignedLong(allocation.owner().iaid()));
+        }
+        putAttachment(json, allocation.attachment());
+        json.put("space", allocation.space());
+        PoolEntry pool = holding.pool();
+        if (pool != null) {
+            gatewayAndDns(json, pool.spec());
+        }
+        return json;
+    }
+
+    private static void putAttachment(ObjectNode json, Attachment attachment) {
+        if (!attachment.gateway().isEmpty()) {
+            json.put("gateway_id", attachment.gateway());
+        }
+        if (!attachment.circuit().isEmpty()) {
+            json.put("circuit_id", attachment.circuit());
+        }
+    }
+
+    /** @param staleness in milliseconds; -1: not known */
+    public static ObjectNode asOf(long staleness, String position) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.putObject("as_of").put("staleness_ms", staleness).put("position", position);
+        return json;
+    }
+
+    public static ObjectNode allocations(List<Holding> holdings, Function<PoolEntry, @Nullable String> owner) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ArrayNode list = json.putArray("allocations");
+        holdings.forEach(holding -> list.add(allocation(holding, owner)));
+        return json.put("count", holdings.size());
+    }
+
+    public static ObjectNode pool(PoolView view) {
+        ObjectNode json = pool(view.entry());
+        if (view.owner() != null) {
+            json.put("node_id", view.owner());
+        }
+        if (view.node() != null) {
+            json.put("node", view.node());
+        }
+        if (view.entry().spec().extent().shrinksTo() != null) {
+            json.set("shrinking", shrinking(view));
+        }
+        return json.put("size", view.use().size())
+                .put("allocated", view.use().allocated())
+                .put("resting", view.use().resting())
+                .put("utilization", view.utilization())
+                .put("threshold_crossed", view.use().crossed())
+                .put("state", view.state())
+                .set("forecast", forecast(view.forecast()));
+    }
+
+    private static ObjectNode shrinking(PoolView view) {
+        PoolRange range = view.entry().spec().range();
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("cidr", (range == null ? view.entry().spec().staying() : range.subnet()).toString())
+                .put("allocated", view.use().leaving());
+        if (range != null) {
+            json.put("range", range.staying().firstToLast());
+        }
+        long last = view.lastEndMillis();
+        if (last == LeavingLeases.NEVER) {
+            return json.put("permanent", true);
+        }
+        return last == LeavingLeases.UNKNOWN ? json : json.put("last_ends_at", time(last));
+    }
+
+    private static ObjectNode forecast(PoolForecast forecast) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("observed_seconds", forecast.observedSeconds());
+        if (forecast.isKnown()) {
+            json.put("net_per_hour_1h", tenths(forecast.perHourNow()))
+                    .put("net_per_hour_24h", tenths(forecast.perHourDay()));
+        }
+        return forecast.secondsToFull() < 0 ? json : json.put("full_in_seconds", forecast.secondsToFull());
+    }
+
+    private static double tenths(double rate) {
+        return Math.rint(rate * 10) / 10;
+    }
+
+    /** A pool without its use. */
+    public static ObjectNode pool(PoolEntry entry) {
+        PoolSpec spec = entry.spec();
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("id", spec.id())
+                .put("cidr", spec.subnet().toString())
+                .put("prefix", spec.unitLength());
+        putOptions(json, spec.options());
+        gatewayAndDns(json, spec);
+        if (!spec.exclusions().isEmpty()) {
+            ArrayNode exclusions = json.putArray("exclusions");
+            spec.exclusions().forEach(range -> exclusions.add(range.toString()));
+        }
+        json.put("space", spec.space());
+        if (spec.defaultTtlSeconds() != 0) {
+            json.put("ttl", spec.defaultTtlSeconds());
+        }
+        if (!spec.metadata().isEmpty()) {
+            ObjectNode metadata = json.putObject("metadata");
+            spec.metadata().forEach(metadata::put);
+        }
+        if (spec.isLone()) {
+            json.put("replicas", spec.replicas());
+        }
+        putTerms(json, spec.terms());
+        return json.put("instance", entry.instance()).put("segment", entry.segment());
+    }
+
+    private static void putOptions(ObjectNode json, PoolOptions options) {
+        if (options.range() != null) {
+            json.put("range", options.range().addresses().firstToLast());
+        }
+        if (options.allAddresses()) {
+            json.put("all_addresses", true);
+        }
+        if (options.radiusAttribute() != null) {
+            json.put("radius_attribute", options.radiusAttribute().text());
+        }
+    }
+
+    private static void putTerms(ObjectNode json, PoolTerms terms) {
+        json.put("policy", terms.policy().name().toLowerCase(Locale.ROOT))
+                .put("hold_policy", terms.holdPolicy().name().toLowerCase(Locale.ROOT))
+                .put("hold_seconds", terms.holdSeconds())
+                .put("quarantine_seconds", terms.quarantineSeconds())
+                .put("decline_seconds", terms.declineSeconds())
+                .put("offer_seconds", terms.offerSeconds())
+                .put("subscriber_limit", terms.subscriberLimit())
+                .put("history_seconds", terms.historySeconds())
+                .put("draining", terms.draining());
+        if (!terms.thresholds().percents().isEmpty()) {
+            ArrayNode thresholds = json.putArray("thresholds");
+            terms.thresholds().percents().forEach(thresholds::add);
+            json.put("threshold_hysteresis", terms.thresholds().hysteresis());
+        }
+    }
+
+    public static ObjectNode pools(List<PoolView> views) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ArrayNode list = json.putArray("pools");
+        views.forEach(view -> list.add(pool(view)));
+        return json.put("count", views.size());
+    }
+
+    private static void gatewayAndDns(ObjectNode json, PoolSpec spec) {
+        Prefix gateway = spec.gateway();
+        if (gateway != null) {
+            json.put("gateway", gateway.address());
+        }
+        if (!spec.dns().isEmpty()) {
+            ArrayNode dns = json.putArray("dns");
+            spec.dns().forEach(server -> dns.add(server.address()));
+        }
+    }
+
+    private static String time(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+}

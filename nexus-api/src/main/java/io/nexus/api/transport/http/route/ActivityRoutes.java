@@ -1,0 +1,48 @@
+package io.nexus.api.transport.http.route;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.metrics.AnswerTimes;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.Timeline;
+import io.nexus.api.service.pool.PoolService;
+
+/** What went on in the last quarter of an hour, for pictures: from this node's memory, independent of any quorum. */
+public final class ActivityRoutes {
+    private static final int POOLS_MAX = 1_000;
+
+    private final PoolService pools;
+    private final Meters meters;
+
+    public ActivityRoutes(PoolService pools, Meters meters) {
+        this.pools = pools;
+        this.meters = meters;
+    }
+
+    public void register(Routes routes) {
+        routes.get("/api/v1/activity", exchange -> exchange.json(200, activity()));
+    }
+
+    private ObjectNode activity() {
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("slot_seconds", Timeline.SLOT_SECONDS);
+        ArrayNode begun = json.putArray("begun_per_second");
+        for (double perSecond : pools.beginsPerSecond()) {
+            begun.add(perSecond);
+        }
+        ArrayNode answered = json.putArray("answered_per_second");
+        ArrayNode median = json.putArray("answer_p50_ms");
+        ArrayNode slowest = json.putArray("answer_p99_ms");
+        for (AnswerTimes.Slot slot : meters.allocateTimes().slots()) {
+            answered.add(slot.perSecond());
+            median.add(slot.p50Millis());
+            slowest.add(slot.p99Millis());
+        }
+        ArrayNode busy = json.putArray("pools");
+        pools.busiest(POOLS_MAX)
+                .forEach(pool -> busy.addObject()
+                        .put("id", pool.id())
+                        .put("begun_per_second", Math.rint(pool.perSecond() * 1_000) / 1_000));
+        return json;
+    }
+}

@@ -1,0 +1,44 @@
+package io.nexus.api.transport.http.route;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.StatusTable;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.statemachine.model.Reason;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Chooses the status of a refused {@code POST /api/v1/allocations}. The BNG client reads 409 as "already allocated",
+ * looks the subscriber up and uses that address with the mask and default gateway of the pool that it asked for. A
+ * subscriber with an address in another pool therefore gets 422.
+ */
+record AllocateConflicts(LookupService lookups) {
+    private static final int UNPROCESSABLE = 422;
+    private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The conflicts of a request with only a pool and a subscriber, which is all that the BNG client sends. */
+    private static final Set<Reason> MISREAD = EnumSet.of(
+            Reason.POOL_EXHAUSTED,
+            Reason.POOL_DRAINING,
+            Reason.POOL_SEALED,
+            Reason.POOL_CHANGED,
+            Reason.SUBSCRIBER_LIMIT);
+
+    /** Never fails. If the lookup fails, the status is 422, which no client takes for a success. */
+    CompletableFuture<Integer> status(Requests.Allocate request, Problem problem, long deadlineNanos) {
+        int usual = StatusTable.row(problem.reason()).http();
+        if (!MISREAD.contains(problem.reason())) {
+            return CompletableFuture.completedFuture(usual);
+        }
+        long now = System.nanoTime();
+        long until = now + Math.min(deadlineNanos - now, LOOKUP_TIMEOUT_NANOS);
+        return lookups.bySubscriber(request.subscriber(), null, Requests.Freshness.ANY, until)
+                .thenApply(found -> found.holdings().stream()
+                        .anyMatch(holding -> !holding.allocation().poolId().equals(request.poolId())))
+                .exceptionally(unknown -> true)
+                .thenApply(holdsElsewhere -> holdsElsewhere ? UNPROCESSABLE : usual);
+    }
+}

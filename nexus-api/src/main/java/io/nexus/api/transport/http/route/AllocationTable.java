@@ -1,0 +1,58 @@
+package io.nexus.api.transport.http.route;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.CsvLine;
+import io.nexus.api.service.Holding;
+import io.nexus.statemachine.model.Allocation;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+
+/** Allocations as CSV (RFC 4180) with the columns of {@code nexus export}, so that {@code nexus import} reads it. */
+final class AllocationTable {
+    static final String CONTENT_TYPE = "text/csv; charset=utf-8";
+    static final String HEAD =
+            "pool_id,subscriber_id,ip,prefix_length,alloc_type,mac,duid,iaid,allocated_at,expires_at,"
+                    + "last_renewed,generation,state,gateway_id,circuit_id\r\n";
+
+    private static final HexFormat MAC = HexFormat.ofDelimiter(":");
+    private static final HexFormat DUID = HexFormat.of();
+
+    private AllocationTable() {}
+
+    static String line(Holding holding) {
+        Allocation allocation = holding.allocation();
+        return line(List.of(
+                allocation.poolId(),
+                allocation.owner().subscriber(),
+                allocation.prefix().address(),
+                allocation.prefix().length(),
+                allocation.type().name().toLowerCase(Locale.ROOT),
+                MAC.formatHex(allocation.mac()),
+                DUID.formatHex(allocation.owner().duid()),
+                allocation.owner().iaid() == 0
+                        ? ""
+                        : Integer.toUnsignedLong(allocation.owner().iaid()),
+                time(allocation.allocatedAtMillis()),
+                time(allocation.expiresAtMillis()),
+                time(allocation.renewedAtMillis()),
+                allocation.causalLength(),
+                allocation.stage().isOffer() ? "OFFERED" : "ACTIVE",
+                allocation.attachment().gateway(),
+                allocation.attachment().circuit()));
+    }
+
+    /** The last line of a table that could not be read to its end: it has no address, so nobody takes it for an entry. */
+    static String failure(Problem problem) {
+        return line(List.of("error", problem.reason(), problem.message()));
+    }
+
+    private static Object time(long millis) {
+        return millis == 0 ? "" : Instant.ofEpochMilli(millis);
+    }
+
+    private static String line(List<?> cells) {
+        return CsvLine.of(cells) + "\r\n";
+    }
+}

@@ -1,0 +1,290 @@
+package io.nexus.api.transport.http.route;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.mapping.ClusterMapper;
+import io.nexus.api.mapping.PoolMapper;
+import io.nexus.api.mapping.ProtoJson;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.lookup.LookupService.Found;
+import io.nexus.api.service.pool.PoolReader;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.status.ClusterService;
+import io.nexus.api.service.status.ClusterService.NodeStatus;
+import io.nexus.api.transport.http.json.ApiV1Json;
+import io.nexus.api.transport.http.json.JsonFields;
+import io.nexus.statemachine.model.Reason;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The routes that gateways speak. Subscribers in paths may have raw colons; slashes are percent-encoded. */
+public final class ApiV1Routes {
+    private static final Map<String, String> SPELLING = Map.of(
+            "ttl_seconds",
+            "ttl",
+            "default_ttl_seconds",
+            "ttl",
+            "prefix_length",
+            "prefix",
+            "expiring_within_seconds",
+            "within");
+
+    private final AllocationService allocations;
+    private final LookupService lookups;
+    private final PoolService pools;
+    private final PoolReader poolReader;
+    private final ClusterService cluster;
+    private final QueryRoutes queries;
+    private final AllocateConflicts conflicts;
+
+    public ApiV1Routes(
+            AllocationService allocations,
+            LookupService lookups,
+            PoolService pools,
+            ClusterService cluster,
+            QueryRoutes queries) {
+        this.queries = queries;
+        this.allocations = allocations;
+        this.lookups = lookups;
+        this.pools = pools;
+        this.poolReader = new PoolReader(pools, lookups);
+        this.cluster = cluster;
+        this.conflicts = new AllocateConflicts(lookups);
+    }
+
+    public void register(Routes all) {
+        Routes routes = all.spelling(SPELLING);
+        routes.get("/api/v1/pools", this::listPools);
+        routes.post("/api/v1/pools", this::createPool);
+        routes.get("/api/v1/pools/{id}", this::getPool);
+        routes.patch("/api/v1/pools/{id}", this::updatePool);
+        routes.delete("/api/v1/pools/{id}", this::deletePool);
+        routes.post("/api/v1/allocations", this::allocate);
+        routes.get(LookupShortcut.ROUTE, this::getAllocation);
+        routes.delete("/api/v1/allocations/{subscriber}", this::releaseAllocation);
+        routes.post("/api/v1/allocations/{subscriber}/renew", this::renewAllocation);
+        routes.get("/api/v1/pools/{id}/reservations", this::listReservations);
+        routes.post("/api/v1/pools/{id}/reservations", this::reserve);
+        routes.delete("/api/v1/pools/{id}/reservations/{ip}", this::unreserve);
+        routes.post("/api/v1/offers", this::offer);
+        routes.post("/api/v1/allocations/{subscriber}/confirm", this::confirm);
+        routes.post("/api/v1/allocations/{subscriber}/decline", this::decline);
+        routes.get("/api/v1/allocations/by-ip/{ip}", this::getByAddress);
+        routes.get("/api/v1/nodes", this::listNodes);
+    }
+
+    /* --------------- pools --------------- */
+
+    private void listPools(Exchange exchange) {
+        String space = exchange.query("space");
+        exchange.answer(
+                poolReader.list(space == null ? "" : space, exchange.freshness(), exchange.deadlineNanos()),
+                seen -> exchange.json(200, ApiV1Json.pools(seen.pools()).setAll(exchange.asOf(seen.asOf()))));
+    }
+
+    private void createPool(Exchange exchange) {
+        JsonFields body = exchange.body();
+        Requests.NewPool request = JsonRequests.pool(body.text("id"), body);
+        String node = body.text("node");
+        Idempotency idempotency = exchange.idempotency(body);
+        body.refuseOthers(ApiV1Json.POOL_STATE);
+        exchange.answer(pools.create(request, node, idempotency, exchange.deadlineNanos()), created -> {
+            exchange.token(created.token());
+            exchange.json(created.created() ? 201 : 200, ApiV1Json.pool(created.pool()));
+        });
+    }
+
+    private void updatePool(Exchange exchange) {
+        JsonFields body = exchange.body();
+        Requests.PoolChange change = JsonRequests.change(exchange.path("id"), body);
+        exchange.answer(pools.update(change, exchange.idempotency(body), exchange.deadlineNanos()), changed -> {
+            exchange.token(changed.token());
+            exchange.json(200, ApiV1Json.pool(changed.pool()));
+        });
+    }
+
+    private void getPool(Exchange exchange) {
+        exchange.answer(
+                poolReader.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
+                seen -> exchange.json(200, ApiV1Json.pool(seen.pools().get(0)).setAll(exchange.asOf(seen.asOf()))));
+    }
+
+    private void deletePool(Exchange exchange) {
+        exchange.answer(pools.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
+            exchange.token(token);
+            exchange.empty(204);
+        });
+    }
+
+    private void listReservations(Exchange exchange) {
+        exchange.answer(
+                poolReader.reservations(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), seen -> {
+                    ObjectNode unused = exchange.asOf(seen.asOf());
+                    exchange.json(200, ProtoJson.of(PoolMapper.reservations(seen.reservations(), seen.asOf())));
+                });
+    }
+
+    private void reserve(Exchange exchange) {
+        JsonFields body = exchange.body();
+        Requests.Reserve request = JsonRequests.reserve(exchange.path("id"), body);
+        exchange.answer(pools.reserve(request, exchange.idempotency(body), exchange.deadlineNanos()), reserved -> {
+            exchange.token(reserved.token());
+            exchange.json(reserved.changed() ? 201 : 200, ProtoJson.of(PoolMapper.reservation(reserved.reservation())));
+        });
+    }
+
+    private void unreserve(Exchange exchange) {
+        exchange.answer(
+                pools.unreserve(
+                        exchange.path("id"), exchange.path("ip"), exchange.idempotency(), exchange.deadlineNanos()),
+                done -> {
+                    exchange.token(done.token());
+                    exchange.empty(204);
+                });
+    }
+
+    /* --------------- allocations --------------- */
+
+    private void allocate(Exchange exchange) {
+        Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl", "prefix");
+        long deadline = exchange.deadlineNanos();
+        CompletableFuture<Runnable> response = allocations
+                .allocate(request, exchange.retryAgeMillis(), deadline)
+                .<Runnable>thenApply(granted -> () -> granted(exchange, granted))
+                .exceptionallyCompose(thrown -> {
+                    Problem problem = Problems.of(thrown);
+                    return conflicts
+                            .status(request, problem, deadline)
+                            .thenApply(status -> () -> exchange.fail(status, problem));
+                });
+        exchange.answer(response, Runnable::run);
+    }
+
+    private void granted(Exchange exchange, AllocationService.Granted granted) {
+        exchange.token(granted.token());
+        exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.holding(), pools::owner));
+    }
+
+    private void offer(Exchange exchange) {
+        Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl", "prefix");
+        exchange.answer(
+                allocations.offer(request, exchange.retryAgeMillis(), exchange.deadlineNanos()),
+                granted -> granted(exchange, granted));
+    }
+
+    private void confirm(Exchange exchange) {
+        Requests.Confirm request = JsonRequests.confirm(exchange.path("subscriber"), exchange.body(), "ttl");
+        exchange.answer(
+                allocations.confirm(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), confirmed -> {
+                    exchange.token(confirmed.token());
+                    exchange.json(200, ApiV1Json.allocation(confirmed.holding(), pools::owner));
+                });
+    }
+
+    private void decline(Exchange exchange) {
+        Requests.Release request = JsonRequests.release(exchange.path("subscriber"), exchange.body());
+        exchange.answer(allocations.decline(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), declined -> {
+            exchange.token(declined.token());
+            exchange.empty(204);
+        });
+    }
+
+    private void getAllocation(Exchange exchange) {
+        if (QueryRoutes.isExpiring(exchange)) {
+            queries.expiring(exchange);
+            return;
+        }
+        boolean all = exchange.flag("all");
+        CompletableFuture<Found> begun = exchange.begun();
+        exchange.answer(
+                begun != null
+                        ? begun
+                        : lookups.bySubscriber(
+                                exchange.path("subscriber"),
+                                exchange.query("pool_id"),
+                                exchange.freshness(),
+                                exchange.deadlineNanos()),
+                found -> found(exchange, found, all));
+    }
+
+    private void getByAddress(Exchange exchange) {
+        String space = exchange.query("space");
+        exchange.answer(
+                lookups.byAddress(
+                        exchange.path("ip"),
+                        space == null ? "" : space,
+                        exchange.freshness(),
+                        exchange.deadlineNanos()),
+                found -> found(exchange, found, false));
+    }
+
+    private void found(Exchange exchange, Found found, boolean all) {
+        ObjectNode asOf = exchange.asOf(found.asOf());
+        if (found.holdings().isEmpty()) {
+            exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "nothing is allocated there"), asOf);
+        } else if (all) {
+            exchange.json(
+                    200, ApiV1Json.allocations(found.holdings(), pools::owner).setAll(asOf));
+        } else {
+            exchange.json(
+                    200,
+                    ApiV1Json.allocation(found.holdings().get(0), pools::owner).setAll(asOf));
+        }
+    }
+
+    private void releaseAllocation(Exchange exchange) {
+        exchange.refuseParametersBut("pool_id", "request_id", "generation", "gateway_id", "duid", "iaid", "all");
+        Requests.Release one = JsonRequests.release(exchange);
+        long deadline = exchange.deadlineNanos();
+        exchange.answer(
+                one != null
+                        ? allocations.release(one, exchange.retryAgeMillis(), deadline)
+                        : allocations.releaseAll(
+                                exchange.path("subscriber"),
+                                exchange.query("pool_id"),
+                                exchange.idempotency(),
+                                deadline),
+                released -> {
+                    exchange.token(released.token());
+                    exchange.empty(204);
+                });
+    }
+
+    private void renewAllocation(Exchange exchange) {
+        exchange.refuseParametersBut("pool_id");
+        JsonFields body = exchange.optionalBody();
+        long ttl = body.whole("ttl");
+        exchange.answer(
+                allocations.renewAll(
+                        exchange.path("subscriber"),
+                        exchange.query("pool_id"),
+                        ttl,
+                        exchange.idempotency(body),
+                        exchange.deadlineNanos()),
+                renewed -> {
+                    if (renewed.isEmpty()) {
+                        exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "it was released in the meantime"));
+                        return;
+                    }
+                    exchange.token(renewed.size() == 1 ? renewed.get(0).token() : null);
+                    exchange.json(200, ApiV1Json.allocation(renewed.get(0).holding(), pools::owner));
+                });
+    }
+
+    /* --------------- nodes --------------- */
+
+    private void listNodes(Exchange exchange) {
+        List<NodeStatus> nodes = cluster.nodes();
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ArrayNode list = json.putArray("nodes");
+        nodes.forEach(node -> list.add(ProtoJson.of(ClusterMapper.node(node))));
+        exchange.json(200, json.put("count", nodes.size()));
+    }
+}

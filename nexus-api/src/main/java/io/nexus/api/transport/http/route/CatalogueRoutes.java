@@ -1,0 +1,196 @@
+package io.nexus.api.transport.http.route;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.CatalogueJson;
+import io.nexus.api.mapping.CatalogueMapper;
+import io.nexus.api.mapping.ProtoJson;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.pool.CatalogueServices;
+import io.nexus.api.service.pool.GroupService;
+import io.nexus.api.service.pool.GroupService.GroupView;
+import io.nexus.api.service.pool.IspService;
+import io.nexus.api.transport.http.json.JsonFields;
+import io.nexus.statemachine.model.IspEntry;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pool groups and ISP configurations. The revision is in the body and in the header ETag; If-Match makes a write depend
+ * on it, {@code If-None-Match: *} that of an ISP on there being none.
+ */
+public final class CatalogueRoutes {
+    private static final int ANY = -1;
+    /** What answers have and requests do not set. */
+    private static final Set<String> GROUP_SHOWN =
+            Set.of("id", "revision", "instance", "home", "space", "size", "allocated", "utilization", "as_of");
+
+    private static final Set<String> ISP_SHOWN = Set.of("id", "revision", "as_of");
+
+    private final GroupService groups;
+    private final IspService isps;
+
+    public CatalogueRoutes(CatalogueServices services) {
+        this.groups = services.groups();
+        this.isps = services.isps();
+    }
+
+    public void register(Routes routes) {
+        routes.get("/api/v1/groups", this::listGroups);
+        routes.post("/api/v1/groups", this::createGroup);
+        routes.get("/api/v1/groups/{id}", this::getGroup);
+        routes.put("/api/v1/groups/{id}", this::putGroup);
+        routes.delete("/api/v1/groups/{id}", this::deleteGroup);
+        routes.get("/api/v1/isps", this::listIsps);
+        routes.get("/api/v1/isps/{id}", this::getIsp);
+        routes.put("/api/v1/isps/{id}", this::putIsp);
+        routes.delete("/api/v1/isps/{id}", this::deleteIsp);
+    }
+
+    /* --------------- groups --------------- */
+
+    private void listGroups(Exchange exchange) {
+        exchange.answer(groups.list(exchange.freshness(), exchange.deadlineNanos()), seen -> {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            ArrayNode list = json.putArray("groups");
+            seen.groups().forEach(group -> list.add(CatalogueJson.group(group)));
+            exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(seen.asOf())));
+        });
+    }
+
+    private void createGroup(Exchange exchange) {
+        JsonFields body = exchange.body();
+        String id = body.text("id");
+        List<String> pools = body.texts("pools");
+        Idempotency idempotency = exchange.idempotency(body);
+        body.refuseOthers(GROUP_SHOWN);
+        exchange.answer(
+                groups.create(id, pools, idempotency, exchange.deadlineNanos()),
+                created -> written(exchange, created.changed() ? 201 : 200, created));
+    }
+
+    private void getGroup(Exchange exchange) {
+        exchange.answer(groups.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), seen -> {
+            GroupView group = seen.groups().get(0);
+            tag(exchange, group);
+            exchange.json(200, CatalogueJson.group(group).setAll(exchange.asOf(seen.asOf())));
+        });
+    }
+
+    private void putGroup(Exchange exchange) {
+        if (!exchange.requestHeaders("If-None-Match").isEmpty()) {
+            throw Problem.field("If-None-Match", "is not possible here: a group is created by POST")
+                    .exception();
+        }
+        Integer revision = revision(exchange);
+        JsonFields body = exchange.body();
+        List<String> pools = body.texts("pools");
+        Idempotency idempotency = exchange.idempotency(body);
+        body.refuseOthers(GROUP_SHOWN);
+        exchange.answer(
+                groups.update(
+                        exchange.path("id"),
+                        pools,
+                        revision == null ? ANY : revision,
+                        idempotency,
+                        exchange.deadlineNanos()),
+                changed -> written(exchange, 200, changed));
+    }
+
+    private void deleteGroup(Exchange exchange) {
+        if (revision(exchange) != null) {
+            throw Problem.field("If-Match", "is not possible here: a group is deleted whatever its revision")
+                    .exception();
+        }
+        exchange.answer(groups.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
+            exchange.token(token);
+            exchange.empty(204);
+        });
+    }
+
+    private static void written(Exchange exchange, int status, GroupService.Written written) {
+        exchange.token(written.token());
+        tag(exchange, written.group());
+        exchange.json(status, CatalogueJson.group(written.group()));
+    }
+
+    private static void tag(Exchange exchange, GroupView view) {
+        exchange.header("ETag", "\"" + view.entry().revision() + '"');
+    }
+
+    /* --------------- ISPs --------------- */
+
+    private void listIsps(Exchange exchange) {
+        exchange.answer(isps.list(exchange.freshness(), exchange.deadlineNanos()), listed -> {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            ArrayNode list = json.putArray("isps");
+            listed.entries().forEach(isp -> list.add(ProtoJson.of(CatalogueMapper.isp(isp))));
+            exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(List.of(listed.asOf()))));
+        });
+    }
+
+    private void getIsp(Exchange exchange) {
+        exchange.answer(isps.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), read -> {
+            ObjectNode json = json(exchange, read.entry());
+            json.setAll(exchange.asOf(List.of(read.asOf())));
+            exchange.json(200, json);
+        });
+    }
+
+    private void putIsp(Exchange exchange) {
+        JsonFields body = exchange.body();
+        IspService.Request request = new IspService.Request(
+                exchange.path("id"),
+                body.text("name"),
+                body.text("realm"),
+                body.texts("pools"),
+                body.texts("dns"),
+                body.textByName("radius_attributes"),
+                body.text("second_line"),
+                body.text("partial_login"));
+        Idempotency idempotency = exchange.idempotency(body);
+        body.refuseOthers(ISP_SHOWN);
+        exchange.answer(isps.put(request, revision(exchange), idempotency, exchange.deadlineNanos()), written -> {
+            exchange.token(written.token());
+            exchange.json(written.created() ? 201 : 200, json(exchange, written.entry()));
+        });
+    }
+
+    private void deleteIsp(Exchange exchange) {
+        exchange.answer(
+                isps.delete(exchange.path("id"), revision(exchange), exchange.idempotency(), exchange.deadlineNanos()),
+                token -> {
+                    exchange.token(token);
+                    exchange.empty(204);
+                });
+    }
+
+    private static ObjectNode json(Exchange exchange, IspEntry entry) {
+        exchange.header("ETag", "\"" + entry.revision() + '"');
+        return ProtoJson.of(CatalogueMapper.isp(entry));
+    }
+
+    /** The revision that is demanded: 0, that there is none; null: nothing is. */
+    private static @Nullable Integer revision(Exchange exchange) {
+        List<String> tags = exchange.requestHeaders("If-Match");
+        List<String> none = exchange.requestHeaders("If-None-Match");
+        if (!none.isEmpty()) {
+            if (!none.equals(List.of("*")) || !tags.isEmpty()) {
+                throw Problem.field("If-None-Match", "only * is possible, without If-Match")
+                        .exception();
+            }
+            return 0;
+        }
+        if (tags.isEmpty() || tags.equals(List.of("*"))) {
+            return null;
+        }
+        String tag = tags.get(0).strip().replaceFirst("^W/", "").replace("\"", "");
+        if (tags.size() > 1 || !tag.matches("[0-9]{1,9}")) {
+            throw Problem.field("If-Match", "must be one revision").exception();
+        }
+        return Integer.parseInt(tag);
+    }
+}

@@ -1,0 +1,139 @@
+package io.nexus.api.transport.http.route;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.HistoryMapper;
+import io.nexus.api.mapping.HistoryTable;
+import io.nexus.api.mapping.ProtoJson;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.allocation.OutlookService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.v1.WhoHadResponse;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Why an address is as it is, and who had it: JSON, or with {@code format=csv} a table with a line of names. */
+public final class HistoryRoutes {
+    private static final Map<String, String> SPELLING = Map.of("from_ms", "from", "to_ms", "to");
+
+    private final LookupService lookups;
+    private final OutlookService outlooks;
+
+    public HistoryRoutes(LookupService lookups, OutlookService outlooks) {
+        this.lookups = lookups;
+        this.outlooks = outlooks;
+    }
+
+    public void register(Routes all) {
+        Routes routes = all.spelling(SPELLING);
+        routes.get("/api/v1/history/{ip}", this::whoHad);
+        routes.get("/api/v1/explain", this::explain);
+    }
+
+    private void explain(Exchange exchange) {
+        if (exchange.query("pool_id") != null) {
+            foresee(exchange);
+            return;
+        }
+        String subscriber = exchange.query("subscriber_id");
+        String ip = exchange.query("ip");
+        String space = exchange.query("space");
+        if ((subscriber == null) == (ip == null)) {
+            throw Problem.field("subscriber_id", "give either subscriber_id or ip")
+                    .exception();
+        }
+        exchange.answer(
+                subscriber != null
+                        ? lookups.explainSubscriber(subscriber, exchange.deadlineNanos())
+                        : lookups.explainAddress(
+                                ip == null ? "" : ip, space == null ? "" : space, exchange.deadlineNanos()),
+                explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
+    }
+
+    private void foresee(Exchange exchange) {
+        Requests.Foresee request = JsonRequests.foresee(exchange);
+        exchange.answer(
+                outlooks.foresee(request, exchange.deadlineNanos())
+                        .thenCombine(
+                                lookups.explainSubscriber(request.subscriber(), exchange.deadlineNanos()),
+                                (outlook, explained) -> explained.with(outlook)),
+                explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
+    }
+
+    private void whoHad(Exchange exchange) {
+        Long at = time(exchange, "at");
+        Long from = time(exchange, "from");
+        Long to = time(exchange, "to");
+        if (at != null && (from != null || to != null)) {
+            throw Problem.field("at", "give either at, or from and to").exception();
+        }
+        String space = exchange.query("space");
+        boolean csv = exchange.format("csv").equals("csv");
+        boolean reservations = exchange.flag("reservations");
+        long first = at != null ? at : from != null ? from : 0;
+        long end = at != null ? first + 1 : to != null ? to : Long.MAX_VALUE;
+        Requests.Past asked = new Requests.Past(exchange.path("ip"), space == null ? "" : space, first, end);
+        exchange.answer(lookups.whoHad(asked, exchange.freshness(), exchange.deadlineNanos()), found -> {
+            WhoHadResponse past = HistoryMapper.response(found);
+            exchange.asOf(found.asOf());
+            if (csv) {
+                HistoryTable table = reservations ? HistoryTable.reservations(past) : HistoryTable.tenures(past);
+                exchange.header("X-Nexus-Truncated", Boolean.toString(past.getTruncated()));
+                exchange.text(
+                        200,
+                        AllocationTable.CONTENT_TYPE,
+                        table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
+            } else {
+                exchange.json(200, json(past));
+            }
+        });
+    }
+
+    private static @Nullable Long time(Exchange exchange, String name) {
+        String text = exchange.query(name);
+        try {
+            // A plus in a query is a blank where the caller did not encode it.
+            return text == null
+                    ? null
+                    : OffsetDateTime.parse(text.replace(' ', '+')).toInstant().toEpochMilli();
+        } catch (DateTimeParseException e) {
+            throw Problem.field(name, "must be a time like 2026-03-01T10:00:00Z")
+                    .exception();
+        }
+    }
+
+    private static ObjectNode json(WhoHadResponse past) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        fill(json.putArray("tenures"), HistoryTable.tenures(past));
+        fill(json.putArray("reservations"), HistoryTable.reservations(past));
+        ArrayNode read = json.putArray("as_of");
+        past.getAsOfList().forEach(row -> read.add(ProtoJson.of(row)));
+        if (past.getKnownFromMs() > 0) {
+            json.put("known_from", Instant.ofEpochMilli(past.getKnownFromMs()).toString());
+        }
+        return json.put("count", past.getTenuresCount())
+                .put("truncated", past.getTruncated())
+                .put("answered_by", past.getAnsweredBy());
+    }
+
+    private static void fill(ArrayNode list, HistoryTable table) {
+        for (List<Object> row : table.rows()) {
+            ObjectNode one = list.addObject();
+            for (int i = 0; i < row.size(); i++) {
+                Object value = row.get(i);
+                if (value instanceof Number number) {
+                    one.put(table.columns().get(i), number.longValue());
+                } else if (!value.equals("")) {
+                    one.put(table.columns().get(i), value.toString());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.nexus.api.transport.http.route;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.Holding;
+import io.nexus.api.service.LastMade;
+import io.nexus.api.service.Requests.Freshness;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.lookup.LookupService.Found;
+import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.transport.http.json.ApiV1Json;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /api/v1/allocations/{subscriber}} without any parameter, which is what gateways ask all day: answered before
+ * servlet and routes, on whose way a third of the time went, if this node has the answer at hand. Whatever else comes of
+ * the lookup goes on to the route with it. Never blocks.
+ */
+public final class LookupShortcut extends Handler.Wrapper {
+    public static final String ROUTE = "/api/v1/allocations/{subscriber}";
+    /** Attribute of a request whose lookup was begun here: a future of what is found. */
+    static final String BEGUN = "nexus.lookup";
+
+    private static final String PARENT = "/api/v1/allocations/";
+    private static final Freshness ANY = new Freshness("", 0, false);
+
+    /** Lookups within a millisecond share theirs. */
+    private final LastMade<List<AsOf>, String> positions = new LastMade<>(AsOf::position);
+
+    private final LookupService lookups;
+    private final PoolService pools;
+    private final Duration timeout;
+    private final Meters meters;
+
+    public LookupShortcut(LookupService lookups, PoolService pools, Duration timeout, Meters meters) {
+        this.lookups = lookups;
+        this.pools = pools;
+        this.timeout = timeout;
+        this.meters = meters;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) throws Exception {
+        String subscriber = subscriber(request);
+        if (subscriber == null) {
+            return super.handle(request, response, callback);
+        }
+        long startNanos = System.nanoTime();
+        CompletableFuture<Found> lookup = lookups.bySubscriber(subscriber, null, ANY, startNanos + timeout.toNanos());
+        boolean isAtHand = lookup.isDone() && !lookup.isCompletedExceptionally();
+        if (!isAtHand || lookup.join().holdings().isEmpty()) {
+            request.setAttribute(BEGUN, lookup);
+            return super.handle(request, response, callback);
+        }
+        write(lookup.join(), response, callback);
+        meters.counter(MetricNames.HTTP_REQUESTS, "route", ROUTE, "status", "200")
+                .inc();
+        meters.timer(MetricNames.HTTP_LATENCY, "route", ROUTE)
+                .update(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
+        return true;
+    }
+
+    /** Null if it is another request, or one that says more than whom it is about. */
+    private static @Nullable String subscriber(Request request) {
+        String path = request.getHttpURI().getPath();
+        boolean isPlain = path != null
+                && path.length() > PARENT.length()
+                && path.startsWith(PARENT)
+                && path.indexOf('/', PARENT.length()) < 0
+                && path.indexOf('%') < 0
+                && path.equals(Request.getPathInContext(request)) // no dots to resolve, no parameters
+                && request.getMethod().equals("GET")
+                && request.getHttpURI().getQuery() == null
+                && !request.getHeaders().contains(Exchange.TOKEN)
+                && !request.getHeaders().contains(HttpHeader.CONTENT_LENGTH)
+                && !request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
+        return isPlain ? path.substring(PARENT.length()) : null;
+    }
+
+    private void write(Found found, Response response, Callback callback) {
+        Holding newest = found.holdings().get(0);
+        long staleness = found.stalenessMillis();
+        String position = positions.of(found.asOf());
+        ObjectNode body = ApiV1Json.allocation(newest, pools::owner).setAll(ApiV1Json.asOf(staleness, position));
+        HttpFields.Mutable headers = response.getHeaders();
+        headers.put(HttpHeader.CONTENT_TYPE, Exchange.JSON);
+        headers.put(Exchange.STALENESS, staleness);
+        headers.put(Exchange.POSITION, position);
+        response.setStatus(200);
+        response.write(true, ByteBuffer.wrap(body.toString().getBytes(StandardCharsets.UTF_8)), callback);
+    }
+}

@@ -1,0 +1,84 @@
+package io.nexus.api.transport.http.route;
+
+import io.javalin.http.NotFoundResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /}: the page for operators, and below {@code /page/} the files that it is made of. They come from the class
+ * path, are read once, and are the same on every node of a version. Nothing else can be named: a name is one word with an
+ * ending.
+ */
+public final class PageRoutes {
+    public static final String FOLDER = "/io/nexus/api/http/page/";
+    private static final String FIRST = "index.html";
+    private static final Pattern NAME = Pattern.compile("[a-z]{1,30}\\.(css|js|svg)");
+    private static final Map<String, String> TYPES = Map.of(
+            "html", "text/html;charset=utf-8",
+            "css", "text/css;charset=utf-8",
+            "js", "text/javascript;charset=utf-8",
+            "svg", "image/svg+xml");
+    /** Nothing from elsewhere, and nobody may frame the page: what it shows is for operators. */
+    private static final String POLICY =
+            "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'";
+
+    private final Map<String, PageFile> files = new ConcurrentHashMap<>();
+
+    /** @param tag as in the header ETag; weak, for the same text goes out compressed too */
+    private record PageFile(String type, String text, String tag) {}
+
+    public void register(Routes routes) {
+        routes.get("/", exchange -> answer(exchange, FIRST));
+        routes.get("/page/{file}", exchange -> {
+            Matcher name = NAME.matcher(exchange.path("file"));
+            if (!name.matches()) {
+                throw new NotFoundResponse();
+            }
+            answer(exchange, name.group());
+        });
+    }
+
+    private void answer(Exchange exchange, String name) {
+        PageFile known = files.get(name);
+        PageFile file = known == null ? read(name) : known;
+        if (file == null) {
+            throw new NotFoundResponse();
+        }
+        files.put(name, file);
+        exchange.header("ETag", file.tag);
+        exchange.header("Cache-Control", "no-cache"); // kept, and asked about: a node may be newer after a restart
+        exchange.header("Content-Security-Policy", POLICY);
+        exchange.header("X-Content-Type-Options", "nosniff");
+        exchange.header("Referrer-Policy", "no-referrer"); // addresses of this page name subscribers
+        if (exchange.requestHeaders("If-None-Match").stream().anyMatch(tags -> tags.contains(file.tag))) {
+            exchange.empty(304);
+        } else {
+            exchange.text(200, file.type, file.text);
+        }
+    }
+
+    private static @Nullable PageFile read(String name) {
+        try (InputStream in = PageRoutes.class.getResourceAsStream(FOLDER + name)) {
+            if (in == null) {
+                return null;
+            }
+            byte[] bytes = in.readAllBytes();
+            String ending = name.substring(name.indexOf('.') + 1);
+            return new PageFile(
+                    Objects.requireNonNull(TYPES.get(ending), ending),
+                    new String(bytes, StandardCharsets.UTF_8),
+                    "W/\"" + UUID.nameUUIDFromBytes(bytes) + '"');
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + name + " from the class path", e);
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.nexus.api.transport.http.route;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.mapping.ProtoJson;
+import io.nexus.api.mapping.ProtoMapper;
+import io.nexus.api.mapping.QueryMapper;
+import io.nexus.api.service.Holding;
+import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.query.AllocationFilter;
+import io.nexus.api.service.query.AllocationStream;
+import io.nexus.api.service.query.Queries;
+import io.nexus.api.service.query.Queries.Listing;
+import io.nexus.api.transport.http.json.ApiV1Json;
+import io.nexus.api.transport.http.json.JsonFields;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Many allocations, by pool, gateway, circuit or end: a page as JSON, or all of them, one a line, as JSON or CSV; and the
+ * release of a whole gateway. A stream is written by the request's thread, as fast as its reader takes it, and
+ * ends with a line that has an error if it could not be read to the end.
+ */
+public final class QueryRoutes {
+    private static final Logger LOG = LoggerFactory.getLogger(QueryRoutes.class);
+    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})([smhd]?)");
+    private static final Map<String, String> SPELLING = Map.of("expiring_within_seconds", "within");
+
+    private final Queries queries;
+    private final GatewayService gateways;
+    private final PoolService pools;
+
+    public QueryRoutes(Queries queries, GatewayService gateways, PoolService pools) {
+        this.queries = queries;
+        this.gateways = gateways;
+        this.pools = pools;
+    }
+
+    public void register(Routes all) {
+        Routes routes = all.spelling(SPELLING);
+        routes.get("/api/v1/pools/{id}/allocations", exchange -> list(exchange, exchange.path("id"), within(exchange)));
+        routes.get("/api/v1/allocations", exchange -> list(exchange, pool(exchange), within(exchange)));
+        routes.post("/api/v1/gateways/{gateway}/release", this::release);
+    }
+
+    /** {@code allocations/expiring?within=}; without the parameter it asks for a subscriber of that name. */
+    static boolean isExpiring(Exchange exchange) {
+        return exchange.path("subscriber").equals("expiring") && exchange.query("within") != null;
+    }
+
+    void expiring(Exchange exchange) {
+        list(exchange, pool(exchange), within(exchange));
+    }
+
+    private static String pool(Exchange exchange) {
+        String pool = exchange.query("pool_id");
+        return pool == null ? "" : pool;
+    }
+
+    private static String text(@Nullable String value) {
+        return value == null ? "" : value;
+    }
+
+    private static long within(Exchange exchange) {
+        String text = exchange.query("within");
+        if (text == null) {
+            return 0;
+        }
+        Matcher matcher = DURATION.matcher(text);
+        if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
+            throw Problem.field("within", "must be a time like 90s, 30m, 12h or 7d")
+                    .exception();
+        }
+        long unit = switch (matcher.group(2)) {
+            case "m" -> 60;
+            case "h" -> 3_600;
+            case "d" -> 86_400;
+            default -> 1;
+        };
+        return Long.parseLong(matcher.group(1)) * unit;
+    }
+
+    private void list(Exchange exchange, String poolId, long withinSeconds) {
+        AllocationFilter filter = AllocationFilter.of(
+                poolId, text(exchange.query("gateway_id")), text(exchange.query("circuit_id")), withinSeconds);
+        String token = text(exchange.query("page_token"));
+        String format = exchange.format("jsonl", "csv");
+        if (!format.equals("json")) {
+            stream(exchange, filter, token, format.equals("csv"));
+        } else {
+            long size = exchange.whole("page_size");
+            exchange.answer(
+                    queries.list(
+                            filter,
+                            new Queries.Place((int) Math.max(-1, Math.min(size, Integer.MAX_VALUE)), token),
+                            exchange.freshness(),
+                            exchange.deadlineNanos()),
+                    listing -> {
+                        exchange.asOf(listing.asOf());
+                        exchange.json(200, page(listing));
+                    });
+        }
+    }
+
+    private ObjectNode page(Listing listing) {
+        ObjectNode json = ApiV1Json.allocations(listing.holdings(), pools::owner);
+        if (!listing.next().isEmpty()) {
+            json.put("next_page_token", listing.next());
+        }
+        ArrayNode rows = json.putArray("as_of");
+        listing.asOf().forEach(row -> rows.add(ProtoJson.of(ProtoMapper.asOf(row))));
+        return json.put("answered_by", listing.answeredBy());
+    }
+
+    private void stream(Exchange exchange, AllocationFilter filter, String token, boolean isTable) {
+        try (AllocationStream stream = opened(exchange, filter, token)) {
+            exchange.asOf(stream.asOf());
+            OutputStream out = exchange.stream(isTable ? AllocationTable.CONTENT_TYPE : Exchange.JSON_LINES);
+            write(out, isTable ? AllocationTable.HEAD : "");
+            try {
+                send(stream, out, isTable ? AllocationTable::line : this::line);
+            } catch (CompletionException e) {
+                Problem problem = Problems.of(e);
+                write(out, isTable ? AllocationTable.failure(problem) : failure(problem));
+            }
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("whoever read a list of allocations went away");
+        }
+    }
+
+    private AllocationStream opened(Exchange exchange, AllocationFilter filter, String token) {
+        try {
+            return queries.stream(filter, token, exchange.freshness(), exchange.deadlineNanos())
+                    .join();
+        } catch (CompletionException e) {
+            throw Problems.of(e).exception();
+        }
+    }
+
+    private static void send(AllocationStream stream, OutputStream out, Function<Holding, String> text)
+            throws IOException {
+        String next;
+        do {
+            Listing page = stream.next().join();
+            for (Holding holding : page.holdings()) {
+                write(out, text.apply(holding));
+            }
+            out.flush();
+            next = page.next();
+        } while (!next.isEmpty());
+    }
+
+    private String line(Holding holding) {
+        return ApiV1Json.allocation(holding, pools::owner).toString() + '\n';
+    }
+
+    private static String failure(Problem problem) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("error", problem.message());
+        return json.put("reason", problem.reason().name()).toString() + '\n';
+    }
+
+    private static void write(OutputStream out, String text) throws IOException {
+        out.write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void release(Exchange exchange) {
+        exchange.refuseParametersBut();
+        JsonFields body = exchange.optionalBody();
+        String poolId = body.given("pool_id");
+        String requestId = body.given("request_id");
+        body.refuseOthers(Set.of());
+        exchange.answer(
+                gateways.release(
+                        exchange.path("gateway"),
+                        poolId,
+                        requestId,
+                        exchange.retryAgeMillis(),
+                        exchange.deadlineNanos()),
+                released -> exchange.json(200, ProtoJson.of(QueryMapper.response(released))));
+    }
+}

@@ -1,0 +1,149 @@
+package io.nexus.api.transport.http.route;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.ProtoJson;
+import io.nexus.api.mapping.RecordJson;
+import io.nexus.api.mapping.RecordMapper;
+import io.nexus.api.service.record.RecordField;
+import io.nexus.api.service.record.RecordKind;
+import io.nexus.api.service.record.RecordService;
+import io.nexus.api.service.record.RecordService.View;
+import io.nexus.api.transport.http.json.JsonFields;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Subscriber configurations, sessions and devices. Answered by the node that is asked, whatever the others do. The
+ * version is in the body and in the header ETag; If-Match makes a write depend on it.
+ */
+public final class RecordRoutes {
+    private final RecordService records;
+
+    public RecordRoutes(RecordService records) {
+        this.records = records;
+    }
+
+    public void register(Routes routes) {
+        record(routes, "/api/v1/subscribers/{id}", RecordKind.SUBSCRIBER);
+        record(routes, "/api/v1/subscribers/{id}/session", RecordKind.SESSION);
+        record(routes, "/api/v1/devices/{id}", RecordKind.DEVICE);
+        routes.get("/api/v1/subscribers", exchange -> list(exchange, RecordKind.SUBSCRIBER, "subscribers"));
+        routes.get("/api/v1/sessions", exchange -> list(exchange, RecordKind.SESSION, "sessions"));
+        routes.get("/api/v1/devices", exchange -> list(exchange, RecordKind.DEVICE, "devices"));
+        routes.get("/api/v1/conflicts", this::conflicts);
+    }
+
+    private void record(Routes routes, String path, RecordKind kind) {
+        routes.get(path, exchange -> get(exchange, kind));
+        routes.put(path, exchange -> put(exchange, kind));
+        routes.delete(path, exchange -> delete(exchange, kind));
+    }
+
+    private void get(Exchange exchange, RecordKind kind) {
+        exchange.answer(records.read(kind, exchange.path("id"), untagged(text(exchange, "at_least"))), read -> {
+            ObjectNode asOf = exchange.asOf(List.of(read.asOf()));
+            View view = read.view();
+            if (view == null) {
+                exchange.fail(read.absence(), asOf);
+                return;
+            }
+            exchange.header("ETag", '"' + view.version().text() + '"');
+            exchange.json(200, RecordJson.of(view).setAll(asOf));
+        });
+    }
+
+    private void put(Exchange exchange, RecordKind kind) {
+        JsonFields body = exchange.body();
+        Map<String, Object> fields = fields(kind, body);
+        if (kind != RecordKind.SESSION) { // gateways write those, each in its own way
+            body.refuseOthers(RecordJson.SHOWN);
+        }
+        exchange.answer(
+                records.put(kind, exchange.path("id"), fields, ifMatch(exchange), exchange.deadlineNanos()), done -> {
+                    exchange.header("ETag", '"' + done.view().version().text() + '"');
+                    exchange.json(done.created() ? 201 : 200, RecordJson.of(done.view()));
+                });
+    }
+
+    private void delete(Exchange exchange, RecordKind kind) {
+        exchange.answer(
+                records.delete(kind, exchange.path("id"), ifMatch(exchange), exchange.deadlineNanos()), version -> {
+                    exchange.header("ETag", '"' + version.text() + '"');
+                    exchange.empty(204);
+                });
+    }
+
+    private void list(Exchange exchange, RecordKind kind, String name) {
+        exchange.answer(
+                records.list(kind, text(exchange, "prefix"), text(exchange, "after"), exchange.whole("limit")),
+                page -> {
+                    ObjectNode json = JsonNodeFactory.instance.objectNode();
+                    ArrayNode list = json.putArray(name);
+                    page.views().forEach(view -> list.add(RecordJson.of(view)));
+                    json.put("count", page.views().size()).put("more", page.more());
+                    exchange.json(200, json.setAll(exchange.asOf(List.of(page.asOf()))));
+                });
+    }
+
+    private void conflicts(Exchange exchange) {
+        exchange.answer(records.conflicts(exchange.whole("limit")), conflicts -> {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            ArrayNode list = json.putArray("conflicts");
+            conflicts.forEach(conflict -> list.add(ProtoJson.of(RecordMapper.conflict(conflict))));
+            exchange.json(200, json.put("count", conflicts.size()));
+        });
+    }
+
+    private static Map<String, Object> fields(RecordKind kind, JsonFields body) {
+        Map<String, Object> fields = new HashMap<>();
+        for (RecordField field : kind.fields()) {
+            fields.put(field.name(), value(field, body));
+        }
+        return fields;
+    }
+
+    private static Object value(RecordField field, JsonFields body) {
+        return switch (field.type()) {
+            case TEXT, SUBSCRIBER, MAC -> body.text(field.name());
+            case COUNT -> body.whole(field.name());
+            case TIME -> RecordJson.seconds(field.name(), body.text(field.name()));
+            case MAP -> body.textByName(field.name());
+        };
+    }
+
+    /** Strong and weak tags, quoted or not: what was read is what is sent back. */
+    private static String ifMatch(Exchange exchange) {
+        List<String> tags = exchange.requestHeaders("If-Match");
+        List<String> none = exchange.requestHeaders("If-None-Match");
+        if (!none.isEmpty()) {
+            if (!none.equals(List.of("*")) || !tags.isEmpty()) {
+                throw Problem.field("If-None-Match", "only * is possible, without If-Match")
+                        .exception();
+            }
+            return RecordService.NONE;
+        }
+        if (tags.isEmpty()) {
+            return "";
+        }
+        String tag = tags.get(0).strip();
+        if (tags.size() > 1 || tag.contains(",")) {
+            throw Problem.field("If-Match", "one version is possible").exception();
+        }
+        return untagged(tag);
+    }
+
+    /** The version in a tag. */
+    private static String untagged(String tag) {
+        return tag.replaceFirst("^W/", "").replace("\"", "");
+    }
+
+    private static String text(Exchange exchange, String parameter) {
+        @Nullable String value = exchange.query(parameter);
+        return value == null ? "" : value;
+    }
+}

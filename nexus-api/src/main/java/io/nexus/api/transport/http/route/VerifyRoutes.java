@@ -1,0 +1,52 @@
+package io.nexus.api.transport.http.route;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.admin.audit.Verifications;
+import io.nexus.api.admin.audit.Verifications.Progress;
+import io.nexus.api.error.Problem;
+import io.nexus.api.mapping.ProtoJson;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code nexus verify} does, for callers that cannot wait for minutes: begun by POST, asked after by GET. */
+public final class VerifyRoutes {
+    private static final String PATH = "/api/v1/verify";
+
+    private final Verifications verifications;
+
+    public VerifyRoutes(Verifications verifications) {
+        this.verifications = verifications;
+    }
+
+    public void register(Routes routes) {
+        routes.post(PATH, this::start);
+        routes.get(PATH, exchange -> exchange.json(200, json(verifications.last())));
+    }
+
+    private void start(Exchange exchange) {
+        List<Integer> segments = exchange.optionalBody().wholes("segments").stream()
+                .map(segment -> (int) Math.max(-1, Math.min(segment, Integer.MAX_VALUE)))
+                .toList();
+        verifications.start(segments);
+        exchange.header("Location", PATH);
+        exchange.json(202, json(verifications.last()));
+    }
+
+    private static ObjectNode json(@Nullable Progress last) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        if (last == null) {
+            return json.put("state", "none");
+        }
+        Problem failure = last.failure();
+        json.put("state", failure != null ? "failed" : last.report() != null ? "done" : "running");
+        json.set("progress", ProtoJson.of(last.progress()));
+        if (last.report() != null) {
+            json.set("report", ProtoJson.of(last.report()));
+        }
+        if (failure != null) {
+            json.put("error", failure.message()).put("reason", failure.reason().name());
+        }
+        return json;
+    }
+}

@@ -1,0 +1,232 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.Holding;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.Reason;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Accounting at feature level 0, which has one lease for each user name and must agree with nodes of the first release.
+ * {@link SessionAccounting} replaces it once the upgrade is finalized.
+ *
+ * <p>What gateways report keeps addresses and gives them back. Start and Interim-Update extend what the subscriber uses, and
+ * take it again where its lease has ended meanwhile; Stop releases it; Accounting-On and -Off release all of the gateway.
+ * Concerned is what was given through that gateway; what is permanent stays until somebody else releases it. Only owners
+ * of pools that a report is about are asked: whoever is away stands in the way of no other pool. Thread-safe, never
+ * blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
+ */
+final class BaseLevelAccounting {
+    private static final Requests.Freshness OWNERS = new Requests.Freshness("", 0, true);
+    private static final Set<Reason> GONE = Set.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED);
+
+    private final AllocationService allocations;
+    private final LookupService lookups;
+    private final PoolService pools;
+    private final BaseLevelRestarts restarts;
+    private final InstantSource clock;
+    private final RadiusSessions sessions;
+
+    BaseLevelAccounting(
+            AllocationService allocations,
+            LookupService lookups,
+            PoolService pools,
+            GatewayService gateways,
+            RadiusSessions sessions,
+            InstantSource clock) {
+        this.allocations = allocations;
+        this.lookups = lookups;
+        this.pools = pools;
+        this.restarts = new BaseLevelRestarts(gateways, clock);
+        this.clock = clock;
+        this.sessions = sessions;
+    }
+
+    CompletableFuture<Void> restart(RadiusPacket packet, long deadlineNanos) {
+        return restarts.report(packet, deadlineNanos);
+    }
+
+    /* --------------- the session goes on --------------- */
+
+    CompletableFuture<Void> keep(RadiusPacket packet, String space, long deadlineNanos) {
+        return sessions.standing(packet).thenCompose(standing -> switch (standing) {
+            case LATEST ->
+                lookups.known(packet.subscriber())
+                        .thenCompose(held -> allocate(used(packet, space, held), deadlineNanos))
+                        .thenCompose(kept -> sessions.reported(packet, deadlineNanos));
+            case FORMER ->
+                held(packet, space, deadlineNanos)
+                        .thenCompose(held -> allocate(stillThere(packet, held), deadlineNanos));
+            case STOPPED -> CompletableFuture.completedFuture(null);
+        });
+    }
+
+    private CompletableFuture<Void> allocate(List<Requests.Allocate> wanted, long deadlineNanos) {
+        return CompletableFuture.allOf(wanted.stream()
+                .map(request -> allocations.allocate(request, deadlineNanos))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /**
+     * All that a former session may keep: what the latest one took over is not its own any more, nor is that in whose place
+     * the gateway names something else.
+     */
+    private List<Requests.Allocate> stillThere(RadiusPacket packet, List<Holding> holdings) {
+        List<Requests.Allocate> wanted = new ArrayList<>();
+        for (Holding holding : holdings) {
+            PoolEntry pool = holding.pool();
+            if (pool != null && isPlain(holding) && isGivenThere(packet, holding) && mayBeUsed(packet, holding)) {
+                wanted.add(extension(packet, pool, holding.allocation()));
+            }
+        }
+        return wanted;
+    }
+
+    /** Gateways do not name everything, but what they name of one kind is all that there is of it. */
+    private static boolean mayBeUsed(RadiusPacket packet, Holding holding) {
+        Prefix prefix = holding.allocation().prefix();
+        List<Prefix> named = packet.addresses();
+        return named.contains(prefix) || named.stream().noneMatch(other -> kind(other) == kind(prefix));
+    }
+
+    private static RadiusAttribute kind(Prefix prefix) {
+        return RadiusAttribute.defaultFor(prefix.family(), prefix.length());
+    }
+
+    private List<Requests.Allocate> used(RadiusPacket packet, String space, List<Holding> holdings) {
+        List<Requests.Allocate> wanted = stillThere(packet, holdings);
+        List<Prefix> missing = new ArrayList<>(packet.addresses());
+        for (Holding holding : holdings) {
+            PoolEntry pool = holding.pool();
+            Prefix prefix = holding.allocation().prefix();
+            boolean isUsed = missing.remove(prefix);
+            if (isUsed && pool != null && isPlain(holding) && !isGivenThere(packet, holding)) {
+                wanted.add(extension(packet, pool, holding.allocation()));
+            }
+        }
+        for (Prefix prefix : missing) {
+            pools.around(space, prefix)
+                    .filter(pool -> isGivenOut(pool.spec(), prefix))
+                    .ifPresent(pool -> wanted.add(request(packet, pool, prefix, RadiusLease.seconds(pool.spec()))));
+        }
+        if (wanted.isEmpty()) {
+            pools.ages().requireRecentCatalogue(); // it may be of a pool that only other nodes know
+        }
+        return wanted;
+    }
+
+    /** Others are in use too: static ones that a pool leaves out, and what is a part of a prefix. */
+    private static boolean isGivenOut(PoolSpec pool, Prefix prefix) {
+        AddressPlan plan = AddressPlan.of(pool);
+        OptionalLong unit = plan.unit(prefix);
+        return unit.isPresent() && !plan.isWithheld(unit.getAsLong());
+    }
+
+    private Requests.Allocate extension(RadiusPacket packet, PoolEntry pool, Allocation had) {
+        return request(packet, pool, had.prefix(), RadiusLease.seconds(pool.spec(), had, clock.millis()));
+    }
+
+    private static Requests.Allocate request(RadiusPacket packet, PoolEntry pool, Prefix prefix, long seconds) {
+        return RadiusLease.request(packet, pool.spec().id(), prefix.toString(), seconds);
+    }
+
+    /* --------------- it is over --------------- */
+
+    /** Whether it is the latest session is asked last: the next login says that it begins before it takes anything. */
+    CompletableFuture<Void> stop(RadiusPacket packet, String space, long deadlineNanos) {
+        return held(packet, space, deadlineNanos)
+                .thenCompose(held -> sessions.stop(packet, deadlineNanos)
+                        .thenCompose(isLatest -> isLatest
+                                ? release(packet, held, deadlineNanos)
+                                : CompletableFuture.completedFuture(null)));
+    }
+
+    /**
+     * What the subscriber holds, by the word of its owners. Of which pools that is, this node's store knows; the session's
+     * own address says it where the login was a moment ago.
+     */
+    private CompletableFuture<List<Holding>> held(RadiusPacket packet, String space, long deadlineNanos) {
+        return lookups.known(packet.subscriber())
+                .thenCombine(sessions.addresses(packet), (known, used) -> {
+                    Stream<String> there = known.stream()
+                            .filter(holding -> isLeasedThere(packet, holding))
+                            .map(holding -> holding.allocation().poolId());
+                    Stream<String> around = used.stream()
+                            .flatMap(prefix -> pools.around(space, prefix).stream())
+                            .map(pool -> pool.spec().id());
+                    return Stream.concat(there, around).distinct().toList();
+                })
+                .thenCompose(poolIds -> {
+                    if (poolIds.isEmpty()) {
+                        pools.ages().requireRecentCatalogue();
+                    }
+                    return Futures.all(poolIds.stream()
+                            .map(id -> lookups.bySubscriber(packet.subscriber(), id, OWNERS, deadlineNanos))
+                            .toList());
+                })
+                .thenApply(found ->
+                        found.stream().flatMap(one -> one.holdings().stream()).toList());
+    }
+
+    private CompletableFuture<Void> release(RadiusPacket packet, List<Holding> holdings, long deadlineNanos) {
+        return CompletableFuture.allOf(holdings.stream()
+                .filter(holding -> isLeasedThere(packet, holding))
+                .map(Holding::allocation)
+                .map(allocation -> release(allocation, deadlineNanos))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Void> release(Allocation allocation, long deadlineNanos) {
+        Requests.Release request = new Requests.Release(
+                allocation.owner().subscriber(),
+                allocation.poolId(),
+                allocation.prefix().toString(),
+                "",
+                0,
+                "",
+                allocation.causalLength(),
+                allocation.attachment().gateway());
+        return allocations.release(request, deadlineNanos).handle((done, thrown) -> {
+            Problem problem = thrown == null ? null : Problems.of(thrown);
+            if (problem != null && !GONE.contains(problem.reason())) {
+                throw problem.exception();
+            }
+            return null;
+        });
+    }
+
+    private static boolean isLeasedThere(RadiusPacket packet, Holding holding) {
+        return isPlain(holding)
+                && isGivenThere(packet, holding)
+                && holding.allocation().type() != AllocType.PERMANENT;
+    }
+
+    private static boolean isGivenThere(RadiusPacket packet, Holding holding) {
+        return holding.allocation().attachment().gateway().equals(packet.gateway());
+    }
+
+    /** What a DHCPv6 client has under its own name is that client's business. */
+    private static boolean isPlain(Holding holding) {
+        return holding.allocation().owner().duid().length == 0;
+    }
+}

@@ -1,0 +1,49 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.transport.radius.packet.RadiusReply.Given;
+import io.nexus.statemachine.model.Allocation;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A login at feature level 0, which has one lease for each user name and pool. */
+record BaseLevelLogin(AllocationService allocations, RadiusSessions sessions, RadiusSessions.Login login)
+        implements LoginTransaction {
+    @Override
+    public CompletableFuture<Granted> take(LeaseSource source, long deadlineNanos) {
+        return allocations.allocate(
+                RadiusLease.request(login.packet(), source.id(), source.ip(), source.leaseSeconds()), deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<?> giveBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
+        if (granted == null || !granted.created()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Allocation lease = granted.holding().allocation();
+        return allocations.release(
+                new Requests.Release(
+                        lease.owner().subscriber(),
+                        lease.poolId(),
+                        lease.prefix().toString(),
+                        "",
+                        0,
+                        "",
+                        lease.causalLength(),
+                        lease.attachment().gateway()),
+                deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<String> commit(List<Given> given, long deadlineNanos) {
+        return sessions.accepted(login, given, deadlineNanos).thenApply(recorded -> "");
+    }
+
+    @Override
+    public CompletableFuture<?> abort(long deadlineNanos) {
+        return sessions.refused(login, deadlineNanos);
+    }
+}

@@ -1,0 +1,31 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where one lease of a login comes from.
+ *
+ * @param id of a pool or a pool group
+ * @param poolIds the pool itself, or the pools of the group
+ * @param leaseSeconds in a group that of its pool with the shortest leases, because it sets the BNG's report interval
+ * @param requested a static address that the RADIUS server has chosen; null for any
+ */
+public record LeaseSource(
+        String id,
+        List<String> poolIds,
+        String space,
+        RadiusAttribute attribute,
+        long leaseSeconds,
+        @Nullable Prefix requested) {
+    LeaseSource lastingAtLeast(long seconds) {
+        return new LeaseSource(id, poolIds, space, attribute, Math.max(seconds, leaseSeconds), requested);
+    }
+
+    /** The requested address as the services take it; empty for any. */
+    String ip() {
+        return requested == null ? "" : requested.toString();
+    }
+}

@@ -1,0 +1,126 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.pool.CatalogueServices;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.pool.PoolService.PoolView;
+import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the source of each address attribute of a login. A static address in the reply goes first, then a pool that the
+ * reply names, then the first of the login's pools that serves the attribute. Thread-safe, never blocks.
+ */
+final class LeaseSourceSelector {
+    /** RFC 2865, section 5.8: this Framed-IP-Address asks for an address from a pool. */
+    private static final String ANY_ADDRESS = "255.255.255.254";
+
+    private final PoolService pools;
+    private final CatalogueServices catalogue;
+    private final LineLeaseService leases;
+    private final StaticAddresses statics;
+
+    LeaseSourceSelector(PoolService pools, CatalogueServices catalogue, LineLeaseService leases) {
+        this.pools = pools;
+        this.catalogue = catalogue;
+        this.leases = leases;
+        this.statics = new StaticAddresses(pools, leases);
+    }
+
+    /** @param poolIds empty for a user whom Nexus does not serve: only static addresses in its pools are registered then */
+    CompletableFuture<List<LeaseSource>> select(
+            RadiusPacket packet, List<String> poolIds, String space, long deadlineNanos) {
+        List<RadiusAttribute> named = poolIds.isEmpty()
+                ? List.of()
+                : Stream.of(RadiusAttribute.values())
+                        .filter(attribute -> !namedPool(packet, attribute).isEmpty())
+                        .toList();
+        List<CompletableFuture<LeaseSource>> candidates = new ArrayList<>();
+        for (RadiusAttribute attribute : named) {
+            String id = namedPool(packet, attribute);
+            if (leases.isKnown(id)) {
+                candidates.add(source(id, deadlineNanos));
+            } else {
+                catalogue.ages().requireRecentCatalogue(); // otherwise it is a pool on the BNG
+            }
+        }
+        poolIds.forEach(id -> candidates.add(source(id, deadlineNanos)));
+        return Futures.all(candidates).thenApply(sources -> {
+            Map<RadiusAttribute, LeaseSource> first = new EnumMap<>(RadiusAttribute.class);
+            for (LeaseSource source : sources) {
+                if (!named.contains(source.attribute()) || source.id().equals(namedPool(packet, source.attribute()))) {
+                    first.putIfAbsent(source.attribute(), source);
+                }
+            }
+            return withStatics(
+                    packet,
+                    first,
+                    space.isEmpty() && !sources.isEmpty() ? sources.get(0).space() : space);
+        });
+    }
+
+    private List<LeaseSource> withStatics(
+            RadiusPacket packet, Map<RadiusAttribute, LeaseSource> dynamic, String space) {
+        List<LeaseSource> selected = new ArrayList<>();
+        for (RadiusAttribute attribute : RadiusAttribute.values()) {
+            List<String> given = packet.values("reply:" + attribute.text()).stream()
+                    .filter(text -> !text.equals(ANY_ADDRESS))
+                    .toList();
+            LeaseSource source = dynamic.get(attribute);
+            if (given.isEmpty() && source != null) {
+                selected.add(source);
+            }
+            given.forEach(text -> statics.source(attribute, text, space).ifPresent(selected::add));
+        }
+        return selected;
+    }
+
+    /** RFC 2869, section 5.18; RFC 3162, section 2.6; RFC 6911, sections 3.4 and 3.5. */
+    private static String namedPool(RadiusPacket packet, RadiusAttribute attribute) {
+        return packet.text(
+                switch (attribute) {
+                    case FRAMED_IP_ADDRESS -> "reply:Framed-Pool";
+                    case FRAMED_IPV6_ADDRESS -> "reply:Stateful-IPv6-Address-Pool";
+                    case FRAMED_IPV6_PREFIX -> "reply:Framed-IPv6-Pool";
+                    case DELEGATED_IPV6_PREFIX -> "reply:Delegated-IPv6-Prefix-Pool";
+                });
+    }
+
+    private CompletableFuture<LeaseSource> source(String id, long deadlineNanos) {
+        List<PoolView> here = pools.known(List.of(id));
+        return here.isEmpty()
+                ? catalogue
+                        .groups()
+                        .get(id, deadlineNanos)
+                        .thenCompose(group -> source(id, group.entry().pools(), deadlineNanos))
+                        .exceptionallyCompose(thrown -> Problems.of(thrown).reason() == Reason.NO_SUCH_POOL
+                                ? source(id, List.of(id), deadlineNanos)
+                                : CompletableFuture.failedFuture(thrown))
+                : CompletableFuture.completedFuture(source(id, List.of(id), here.get(0)));
+    }
+
+    private CompletableFuture<LeaseSource> source(String id, List<String> poolIds, long deadlineNanos) {
+        return pools.get(poolIds.get(0), deadlineNanos).thenApply(first -> source(id, poolIds, first));
+    }
+
+    private LeaseSource source(String id, List<String> poolIds, PoolView first) {
+        PoolSpec spec = first.entry().spec();
+        long seconds = RadiusLease.seconds(spec);
+        if (poolIds.size() > 1) {
+            for (PoolView pool : pools.known(poolIds)) {
+                seconds = Math.min(seconds, RadiusLease.seconds(pool.entry().spec()));
+            }
+        }
+        return new LeaseSource(id, poolIds, spec.space(), RadiusAttribute.of(spec), seconds, null);
+    }
+}

@@ -1,0 +1,199 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.api.transport.radius.packet.ClassAttribute;
+import io.nexus.api.transport.radius.packet.PacketIdentity;
+import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.api.transport.radius.packet.RadiusReply.Given;
+import io.nexus.api.transport.radius.packet.Subscriber;
+import io.nexus.statemachine.allocator.LineOccupancy;
+import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A login whose leases belong to its access line. The first line of a user name holds them under the plain subscriber id,
+ * so that provisioning and imports find the same lease. Every further line adds an IAID.
+ */
+final class LineLogin implements LoginTransaction {
+    /** Identities that one line tries beyond the plain one. Two lines share a 31-bit IAID only by chance. */
+    private static final int PROBES = 3;
+
+    private final LineLeaseService leases;
+    private final RadiusSessions sessions;
+    private final RadiusPacket packet;
+    private final PacketIdentity identity;
+    private final Subscriber subscriber;
+    private final Binding binding;
+    private final boolean rejectsSecondLine;
+    private final boolean isNameShared;
+    private final long nowMillis;
+    private final long login;
+    private final long attempt;
+
+    /** @param leaseSecondsMin the shortest lease that fits the ISP's own report interval */
+    record Terms(List<LeaseSource> sources, long leaseSecondsMin, boolean rejectsSecondLine) {}
+
+    private LineLogin(
+            LineLeaseService leases, RadiusSessions sessions, RadiusPacket packet, Subscriber subscriber, Terms terms) {
+        this.leases = leases;
+        this.sessions = sessions;
+        this.packet = packet;
+        this.identity = PacketIdentity.of(packet);
+        this.subscriber = subscriber;
+        boolean hasIpv4 =
+                terms.sources.stream().anyMatch(source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
+        this.binding = new Binding(identity.line(), terms.sources.size(), hasIpv4, terms.leaseSecondsMin, 0);
+        this.rejectsSecondLine = terms.rejectsSecondLine;
+        this.isNameShared = terms.sources.stream()
+                .anyMatch(source -> subscriber.leases().stream()
+                                .filter(unit -> isIn(source, unit))
+                                .count()
+                        > 1);
+        this.nowMillis = sessions.nowMillis();
+        this.login = loginNumber();
+        this.attempt = leases.uniqueNumber();
+    }
+
+    static CompletableFuture<LoginTransaction> begin(
+            LineLeaseService leases, RadiusSessions sessions, RadiusPacket packet, Terms terms, long deadlineNanos) {
+        String problem = Ids.subscriberProblem(packet.subscriber());
+        if (problem != null) {
+            throw Problem.field("subscriber_id", "%s", problem).exception();
+        }
+        return Subscriber.find(leases, packet.subscriber())
+                .thenCompose(
+                        found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), terms, deadlineNanos))
+                .thenApply(subscriber -> {
+                    LineLogin login = new LineLogin(leases, sessions, packet, subscriber, terms);
+                    login.requireNoLineElsewhere(terms.sources);
+                    return login;
+                });
+    }
+
+    /** A new name is stored with its realm in lower case, unless an address is reserved for the exact spelling. */
+    private static CompletableFuture<Subscriber> orReserved(
+            LineLeaseService leases, Subscriber found, String exact, Terms terms, long deadlineNanos) {
+        if (!found.units().isEmpty() || found.id().equals(exact)) {
+            return CompletableFuture.completedFuture(found);
+        }
+        return Futures.all(terms.sources.stream()
+                        .flatMap(source -> source.poolIds().stream())
+                        .map(poolId -> leases.hasReservation(exact, poolId, Futures.share(deadlineNanos, 4)))
+                        .toList())
+                .thenApply(reserved -> reserved.contains(true) ? new Subscriber(exact, List.of()) : found);
+    }
+
+    /** The leaders enforce the policy in the login's own pools. For other pools this node's replica has to do. */
+    private void requireNoLineElsewhere(List<LeaseSource> sources) {
+        if (!rejectsSecondLine || subscriber.leases().stream().anyMatch(unit -> is(LineOccupancy.SAME_LINE, unit))) {
+            return;
+        }
+        for (StoredUnit unit : subscriber.leases()) {
+            boolean isElsewhere = sources.stream().noneMatch(source -> isIn(source, unit));
+            if (isElsewhere && is(LineOccupancy.OTHER_LINE, unit)) {
+                throw Problem.of(
+                                Reason.SUBSCRIBER_LIMIT,
+                                "%s is online on another line, and the policy allows one line for each user name",
+                                subscriber.id())
+                        .exception();
+            }
+        }
+    }
+
+    @Override
+    public CompletableFuture<Granted> take(LeaseSource source, long deadlineNanos) {
+        LineLeaseService.Request request = new LineLeaseService.Request(
+                source.id(), source.ip(), identity.mac(), identity.attachment(), attempt(source.leaseSeconds()));
+        return leases.login(request, identities(source), deadlineNanos);
+    }
+
+    /** The identities to try, the most likely first. The leader rejects one that does not fit. */
+    private List<Identity> identities(LeaseSource source) {
+        Identity plain = Identity.of(subscriber.id());
+        Identity own = identity.line().identity(subscriber.id(), identity.bng(), 0);
+        List<StoredUnit> units =
+                subscriber.units().stream().filter(unit -> isIn(source, unit)).toList();
+        Set<Identity> ordered = new LinkedHashSet<>();
+        for (StoredUnit unit : units) {
+            boolean isWanted = source.requested() == null
+                    ? is(LineOccupancy.SAME_LINE, unit)
+                    : unit.prefix().equals(source.requested())
+                            && unit.row().owner().duid().length == 0;
+            if (isWanted) {
+                ordered.add(unit.row().owner());
+            }
+        }
+        boolean isPlainVacant =
+                units.stream().anyMatch(unit -> unit.row().owner().equals(plain) && is(LineOccupancy.VACANT, unit));
+        if (!isPlainVacant
+                && !rejectsSecondLine
+                && units.stream().anyMatch(unit -> unit.row().owner().equals(own))) {
+            ordered.add(own); // the line returns to its former address
+        }
+        ordered.add(plain);
+        for (int probe = 0; probe < PROBES; probe++) {
+            ordered.add(identity.line().identity(subscriber.id(), identity.bng(), probe));
+        }
+        // Lines that send no stable attribute all derive the same IAID.
+        ordered.add(identity.line().identity(subscriber.id(), identity.bng(), (int) attempt & Integer.MAX_VALUE));
+        return new ArrayList<>(ordered);
+    }
+
+    @Override
+    public CompletableFuture<?> giveBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
+        List<String> poolIds = granted == null
+                ? source.poolIds()
+                : List.of(granted.holding().allocation().poolId());
+        return Futures.all(poolIds.stream()
+                .map(poolId -> leases.submit(
+                        poolId, pool -> new RollBackLogin(pool.instance(), subscriber.id(), attempt), deadlineNanos))
+                .toList());
+    }
+
+    @Override
+    public CompletableFuture<String> commit(List<Given> given, long deadlineNanos) {
+        return sessions.loggedIn(packet, given, deadlineNanos)
+                .thenApply(recorded ->
+                        given.isEmpty() ? "" : ClassAttribute.of(login, given).value());
+    }
+
+    /** Equal for retransmissions on every node, so that the BNG may use the Class of any of their answers. */
+    private long loginNumber() {
+        String request =
+                identity.sessionId().isEmpty() ? packet.text("Packet-Authentication-Vector") : identity.sessionId();
+        return request.isEmpty()
+                ? 0
+                : identity.hashAtBng(subscriber.id(), request, identity.line().toString());
+    }
+
+    private LoginAttempt attempt(long leaseSeconds) {
+        return new LoginAttempt(
+                binding, identity.bng(), identity.sessionId(), login, attempt, leaseSeconds, rejectsSecondLine);
+    }
+
+    private boolean is(LineOccupancy occupancy, StoredUnit unit) {
+        AllocationRow lease = unit.lineLease();
+        return lease != null
+                && LineOccupancy.of(lease, attempt(1), identity.attachment(), isNameShared, nowMillis) == occupancy;
+    }
+
+    private static boolean isIn(LeaseSource source, StoredUnit unit) {
+        return source.poolIds().contains(unit.pool().spec().id());
+    }
+}

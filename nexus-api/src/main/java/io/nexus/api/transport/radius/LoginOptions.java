@@ -1,0 +1,38 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the RADIUS server's configuration says about a login.
+ *
+ * @param poolIds pools and pool groups, of which the first counts for each attribute; empty for those of the realm's ISP
+ * @param space of static addresses; empty for that of the login's pools
+ * @param acceptsUnmanaged a user without pools is admitted untouched instead of refused
+ * @param rejectsSecondLine null for the ISP's policy
+ * @param admitsPartial null for the ISP's policy
+ */
+public record LoginOptions(
+        List<String> poolIds,
+        String space,
+        boolean acceptsUnmanaged,
+        boolean sendsClass,
+        @Nullable Boolean rejectsSecondLine,
+        @Nullable Boolean admitsPartial) {
+    public LoginOptions {
+        poolIds = List.copyOf(poolIds);
+    }
+
+    public static LoginOptions of(List<String> poolIds) {
+        return new LoginOptions(poolIds, "", false, true, null, null);
+    }
+
+    LoginPolicy policy(@Nullable IspSpec isp) {
+        LoginPolicy ofIsp = isp == null ? LoginPolicy.DEFAULT : isp.loginPolicy();
+        return new LoginPolicy(
+                rejectsSecondLine == null ? ofIsp.rejectSecondLine() : rejectsSecondLine,
+                admitsPartial == null ? ofIsp.admitPartial() : admitsPartial);
+    }
+}

@@ -1,0 +1,23 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.transport.radius.packet.RadiusReply.Given;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the leases of one login, which may lie in different Raft groups, and gives them back if the login fails. */
+interface LoginTransaction {
+    CompletableFuture<Granted> take(LeaseSource source, long deadlineNanos);
+
+    /** Undoes {@link #take}. {@code granted} is null if its outcome is unknown or a rejection. */
+    CompletableFuture<?> giveBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos);
+
+    /** Records the accepted login. Returns the value of its Class attribute, or an empty string. */
+    CompletableFuture<String> commit(List<Given> given, long deadlineNanos);
+
+    /** Called after a rejected login has given its leases back. */
+    default CompletableFuture<?> abort(long deadlineNanos) {
+        return CompletableFuture.completedFuture(null);
+    }
+}

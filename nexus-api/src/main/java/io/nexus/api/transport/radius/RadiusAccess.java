@@ -1,0 +1,181 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.error.StatusTable;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.pool.CatalogueServices;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.api.transport.radius.packet.RadiusReply;
+import io.nexus.api.transport.radius.packet.RadiusReply.Given;
+import io.nexus.statemachine.model.IspEntry;
+import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.LoginPolicy;
+import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives an authenticated user one lease for each address attribute, all of them or none. Thread-safe, never blocks; futures
+ * fail with {@link io.nexus.api.error.ProblemException}.
+ */
+public final class RadiusAccess {
+    /** No Stop follows a rejection, so a rollback goes on after the request's own deadline. */
+    private static final long ROLLBACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** The answer waits this long for the rollback. */
+    private static final long ROLLBACK_WAIT_MILLIS = 500;
+
+    private final AllocationService allocations;
+    private final CatalogueServices catalogue;
+    private final RadiusSessions sessions;
+    private final LeaseSourceSelector selector;
+
+    public RadiusAccess(
+            AllocationService allocations, PoolService pools, CatalogueServices catalogue, RadiusSessions sessions) {
+        this.allocations = allocations;
+        this.catalogue = catalogue;
+        this.sessions = sessions;
+        this.selector = new LeaseSourceSelector(pools, catalogue, allocations.lineLeases());
+    }
+
+    /** With the default options. */
+    public CompletableFuture<Map<String, List<String>>> accept(
+            RadiusPacket packet, List<String> poolIds, long deadlineNanos) {
+        return accept(packet, LoginOptions.of(poolIds), deadlineNanos);
+    }
+
+    /** Returns the attributes of the Access-Accept, or none for a user whom Nexus does not serve. */
+    public CompletableFuture<Map<String, List<String>>> accept(
+            RadiusPacket packet, LoginOptions options, long deadlineNanos) {
+        if (!options.acceptsUnmanaged()) {
+            packet.requireSubscriber();
+        }
+        IspSpec isp = ispOf(packet.realm());
+        boolean isUnmanaged = options.poolIds().isEmpty() && isp == null;
+        if (isUnmanaged) {
+            catalogue.ages().requireRecentCatalogue(); // the answer is final, and the realm may be new
+        }
+        List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
+        return selector.select(packet, poolIds, options.space(), deadlineNanos).thenCompose(sources -> {
+            if (!isUnmanaged || !sources.isEmpty()) {
+                return login(packet.requireSubscriber(), sources, options, isp, deadlineNanos);
+            }
+            if (options.acceptsUnmanaged()) {
+                return CompletableFuture.completedFuture(Map.of());
+            }
+            throw Problem.field("pool_id", "is missing, and no ISP has the realm of the user name")
+                    .exception();
+        });
+    }
+
+    private CompletableFuture<Map<String, List<String>>> login(
+            RadiusPacket packet,
+            List<LeaseSource> selected,
+            LoginOptions options,
+            @Nullable IspSpec isp,
+            long deadlineNanos) {
+        LoginPolicy policy = options.policy(isp);
+        long secondsMin = RadiusLease.secondsMin(isp);
+        List<LeaseSource> sources = selected.stream()
+                .map(source -> source.lastingAtLeast(secondsMin))
+                .toList();
+        LineLogin.Terms terms = new LineLogin.Terms(sources, secondsMin, policy.rejectSecondLine());
+        return begin(packet, terms, deadlineNanos)
+                .thenCompose(login -> takeAll(login, sources, policy.admitPartial(), deadlineNanos)
+                        .thenCompose(given -> login.commit(given, deadlineNanos)
+                                .thenApply(
+                                        tag -> RadiusReply.attributes(given, isp, options.sendsClass() ? tag : ""))));
+    }
+
+    private CompletableFuture<LoginTransaction> begin(RadiusPacket packet, LineLogin.Terms terms, long deadlineNanos) {
+        if (allocations.lineLeases().isAvailable()) {
+            return LineLogin.begin(allocations.lineLeases(), sessions, packet, terms, deadlineNanos);
+        }
+        return sessions.begin(packet, deadlineNanos)
+                .thenApply(login -> new BaseLevelLogin(allocations, sessions, login));
+    }
+
+    /** The result of one source: exactly one of granted and problem is null. */
+    private record Taken(
+            LeaseSource source,
+            @Nullable Granted granted,
+            @Nullable Problem problem) {
+        /** True if the address family is unavailable, as opposed to the login being refused. */
+        boolean isUnavailable() {
+            return problem != null
+                    && source.requested() == null
+                    && (problem.reason() == Reason.POOL_EXHAUSTED
+                            || problem.reason() == Reason.POOL_DRAINING
+                            || StatusTable.row(problem.reason()).retryable());
+        }
+    }
+
+    private CompletableFuture<List<Given>> takeAll(
+            LoginTransaction login, List<LeaseSource> sources, boolean admitsPartial, long deadlineNanos) {
+        // A partial login needs time to answer after a Raft group has failed to.
+        long untilNanos = admitsPartial && sources.size() > 1 ? Futures.share(deadlineNanos, 2) : deadlineNanos;
+        return Futures.all(sources.stream()
+                        .map(source -> login.take(source, untilNanos)
+                                .handle((granted, thrown) ->
+                                        new Taken(source, granted, thrown == null ? null : Problems.of(thrown))))
+                        .toList())
+                .thenCompose(results -> settle(login, results, admitsPartial, deadlineNanos));
+    }
+
+    private static CompletableFuture<List<Given>> settle(
+            LoginTransaction login, List<Taken> results, boolean admitsPartial, long deadlineNanos) {
+        List<Given> given = new ArrayList<>();
+        List<Taken> failed = new ArrayList<>();
+        Problem cause = null;
+        for (Taken taken : results) {
+            if (taken.granted != null) {
+                given.add(new Given(taken.granted.holding(), taken.source));
+            } else {
+                failed.add(taken);
+                cause = cause == null || !taken.isUnavailable() ? taken.problem : cause;
+            }
+        }
+        if (cause == null) {
+            return CompletableFuture.completedFuture(given);
+        }
+        if (admitsPartial && !given.isEmpty() && failed.stream().allMatch(Taken::isUnavailable)) {
+            return giveBack(login, failed).thenApply(done -> given);
+        }
+        RuntimeException rejection = cause.exception();
+        return giveBack(login, results)
+                .thenCompose(done -> login.abort(deadlineNanos))
+                .thenCompose(done -> CompletableFuture.failedFuture(rejection));
+    }
+
+    /** Never fails: a lease that cannot be given back expires. */
+    private static CompletableFuture<Boolean> giveBack(LoginTransaction login, List<Taken> results) {
+        long deadlineNanos = System.nanoTime() + ROLLBACK_TIMEOUT_NANOS;
+        return CompletableFuture.allOf(results.stream()
+                        .filter(taken -> taken.problem == null
+                                || StatusTable.row(taken.problem.reason()).retryable()
+                                || taken.source.poolIds().size() > 1)
+                        .map(taken -> login.giveBack(taken.source, taken.granted, deadlineNanos))
+                        .toArray(CompletableFuture[]::new))
+                .handle((done, thrown) -> thrown == null)
+                .completeOnTimeout(false, ROLLBACK_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private @Nullable IspSpec ispOf(String realm) {
+        if (realm.isEmpty()) {
+            return null;
+        }
+        return catalogue.isps().known().stream()
+                .map(IspEntry::spec)
+                .filter(isp -> isp.realm().equals(realm))
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,317 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.record.RecordKind;
+import io.nexus.api.service.record.RecordService;
+import io.nexus.api.service.record.RecordService.View;
+import io.nexus.api.transport.radius.StoppedSessions.Stopped;
+import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.api.transport.radius.packet.RadiusReply.Given;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the session record of each user name, which shows who is online. At feature level 0 the record also tells a late
+ * Stop or report from a current one. From level 1 on the Raft log decides that, and the record can only make Nexus keep a
+ * lease longer. A record that cannot be written is skipped. Thread-safe, never blocks.
+ */
+public final class RadiusSessions {
+    private static final Logger LOG = LoggerFactory.getLogger(RadiusSessions.class);
+    /** Clocks of nodes, and the way from the Access-Accept to the session. */
+    private static final long SLACK_SECONDS = 5;
+
+    private static final long MILLIS_PER_SECOND = 1_000;
+    private static final String STOPPED = "stopped";
+    private static final int STOP_ATTEMPTS = 3;
+
+    private final RecordService records;
+    private final InstantSource clock;
+    private final StoppedSessions stopped = new StoppedSessions();
+
+    /** What the session of a report is to its subscriber. */
+    enum Standing {
+        LATEST,
+        /** Another one has begun since. */
+        FORMER,
+        /** It ended, and no other has begun since. */
+        STOPPED
+    }
+
+    public RadiusSessions(RecordService records, InstantSource clock) {
+        this.records = records;
+        this.clock = clock;
+    }
+
+    long nowMillis() {
+        return clock.millis();
+    }
+
+    private long nowSeconds() {
+        return clock.millis() / MILLIS_PER_SECOND;
+    }
+
+    /** When the session that an accounting packet tells of began. */
+    private long beganSeconds(RadiusPacket packet) {
+        return packet.receivedMillis(clock.millis()) / MILLIS_PER_SECOND
+                - packet.whole("Acct-Delay-Time")
+                - packet.whole("Acct-Session-Time");
+    }
+
+    /**
+     * A subscriber logs in.
+     *
+     * @param before the record of the session before; empty: there was none
+     * @param version of the record of this one; empty: it could not be written
+     */
+    record Login(RadiusPacket packet, Map<String, Object> before, String version) {}
+
+    /**
+     * To be called before anything is given: from then on whatever session there was is not the one that counts any more,
+     * and its end releases nothing.
+     */
+    CompletableFuture<Login> begin(RadiusPacket packet, long deadlineNanos) {
+        return records.get(RecordKind.SESSION, packet.subscriber())
+                .handle((found, thrown) -> found == null ? Map.<String, Object>of() : found.fields())
+                .thenCompose(before -> put(packet, "accepted", "", nowSeconds(), "", deadlineNanos)
+                        .thenApply(version -> new Login(packet, before, version)));
+    }
+
+    /** The subscriber was let in. */
+    CompletableFuture<Void> accepted(Login login, List<Given> given, long deadlineNanos) {
+        if (login.version.isEmpty() || given.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String ip = given.get(0).holding().allocation().prefix().address();
+        return put(login.packet, "accepted", ip, nowSeconds(), login.version, deadlineNanos)
+                .thenAccept(version -> {});
+    }
+
+    /** The subscriber was not let in: the session before still counts, unless yet another has begun. */
+    CompletableFuture<Void> refused(Login login, long deadlineNanos) {
+        String subscriber = login.packet.subscriber();
+        if (login.version.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return orMissing(
+                login.before.isEmpty()
+                        ? records.delete(RecordKind.SESSION, subscriber, login.version, deadlineNanos)
+                        : records.put(RecordKind.SESSION, subscriber, login.before, login.version, deadlineNanos));
+    }
+
+    /** Records a login whose leases the Raft log tracks. */
+    CompletableFuture<Void> loggedIn(RadiusPacket packet, List<Given> given, long deadlineNanos) {
+        String ip = given.isEmpty()
+                ? ""
+                : given.get(0).holding().allocation().prefix().address();
+        return put(packet, "accepted", ip, nowSeconds(), "", deadlineNanos).thenAccept(version -> {});
+    }
+
+    /** Records the end of a line's last session. */
+    CompletableFuture<Void> loggedOut(RadiusPacket stop, long deadlineNanos) {
+        return orMissing(end(stop, "", 1, deadlineNanos));
+    }
+
+    /** True if the subscriber's record shows a live session with another id. */
+    CompletableFuture<Boolean> showsAnother(RadiusPacket report) {
+        return recorded(report)
+                .thenApply(found -> found.filter(view -> !isStopped(view))
+                        .filter(view -> areNamed(view, report)
+                                ? !report.text("Acct-Session-Id")
+                                        .equals(view.fields().get("session_id"))
+                                : hasBegunBefore(view, report))
+                        .isPresent());
+    }
+
+    /** Like {@link #reported}, but a record that shows the session's live parent stays as it is. */
+    CompletableFuture<Void> reportedUnlessParentIsShown(RadiusPacket packet, long deadlineNanos) {
+        String parent = packet.parentSessionId();
+        if (parent.isEmpty()) {
+            return reported(packet, deadlineNanos);
+        }
+        return recorded(packet)
+                .thenCompose(found -> found.filter(view -> !isStopped(view)
+                                        && parent.equals(view.fields().get("session_id")))
+                                .isPresent()
+                        ? CompletableFuture.completedFuture(null)
+                        : reported(packet, deadlineNanos));
+    }
+
+    /** The gateway says that the session is there. */
+    CompletableFuture<Void> reported(RadiusPacket packet, long deadlineNanos) {
+        return put(packet, "active", ip(packet), beganSeconds(packet), "", deadlineNanos)
+                .thenAccept(version -> {});
+    }
+
+    private static String ip(RadiusPacket packet) {
+        return packet.addresses().isEmpty() ? "" : packet.addresses().get(0).address();
+    }
+
+    /** What the subscriber uses: as the packet says, else as it was recorded. */
+    CompletableFuture<List<Prefix>> addresses(RadiusPacket packet) {
+        List<Prefix> told = packet.addresses();
+        return told.isEmpty()
+                ? recorded(packet)
+                        .thenApply(found -> found.map(RadiusSessions::address).stream()
+                                .filter(Parsed::isOk)
+                                .map(Parsed::get)
+                                .toList())
+                : CompletableFuture.completedFuture(told);
+    }
+
+    private static Parsed<Prefix> address(View recorded) {
+        return AddressText.parseAddressOrPrefix(
+                recorded.fields().getOrDefault("ip", "").toString());
+    }
+
+    /** Empty also if it cannot be read. */
+    private CompletableFuture<Optional<View>> recorded(RadiusPacket packet) {
+        return records.get(RecordKind.SESSION, packet.subscriber())
+                .handle((found, thrown) -> Optional.ofNullable(found));
+    }
+
+    /** The version that was written; empty: none was. */
+    private CompletableFuture<String> put(
+            RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
+        return write(packet, state, ip, startedSeconds, ifMatch, deadlineNanos).handle((version, thrown) -> {
+            noteMissing(thrown);
+            return version == null ? "" : version;
+        });
+    }
+
+    /** The version that was written. */
+    private CompletableFuture<String> write(
+            RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
+        Map<String, Object> fields = new HashMap<>(Map.of(
+                "session_id", packet.text("Acct-Session-Id"),
+                "bng_id", packet.gateway(),
+                "nas_port", packet.text("NAS-Port"),
+                "circuit_id", packet.circuit(),
+                "mac", packet.mac(),
+                "ip", ip,
+                "state", state,
+                "started_at", startedSeconds,
+                "last_seen_at", nowSeconds()));
+        fields.put("input_octets", packet.octets("Input"));
+        fields.put("output_octets", packet.octets("Output"));
+        return records.put(RecordKind.SESSION, packet.subscriber(), fields, ifMatch, deadlineNanos)
+                .thenApply(written -> written.view().version().text());
+    }
+
+    /**
+     * A session ends. It is noted before anything is released, and for a while: a report that comes late takes nothing.
+     *
+     * @return false if the subscriber has begun another session since
+     */
+    CompletableFuture<Boolean> stop(RadiusPacket stop, long deadlineNanos) {
+        return stop(stop, STOP_ATTEMPTS, deadlineNanos);
+    }
+
+    private CompletableFuture<Boolean> stop(RadiusPacket stop, int attempts, long deadlineNanos) {
+        return records.get(RecordKind.SESSION, stop.subscriber())
+                .handle((found, thrown) -> {
+                    if (found != null) {
+                        return isOver(found, stop)
+                                ? CompletableFuture.completedFuture(false)
+                                : end(stop, found.version().text(), attempts, deadlineNanos);
+                    }
+                    return switch (Problems.of(thrown).reason()) {
+                        case NO_SUCH_RECORD -> end(stop, RecordService.NONE, attempts, deadlineNanos);
+                        case NODE_STARTING -> end(stop, "", attempts, deadlineNanos);
+                        default -> CompletableFuture.<Boolean>failedFuture(thrown); // the gateway says it again
+                    };
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** @param before version of the record that is replaced */
+    private CompletableFuture<Boolean> end(RadiusPacket stop, String before, int attempts, long deadlineNanos) {
+        return write(stop, STOPPED, ip(stop), beganSeconds(stop), before, deadlineNanos)
+                .thenApply(version -> {
+                    forgetOld(new Stopped(stop.subscriber(), version, clock.millis()), deadlineNanos);
+                    return true;
+                })
+                .exceptionallyCompose(thrown -> {
+                    if (Problems.of(thrown).reason() != Reason.VERSION_MISMATCH) {
+                        noteMissing(thrown);
+                        return CompletableFuture.completedFuture(true);
+                    }
+                    // The subscriber may just have logged in again: then it is another session's address.
+                    return attempts > 1
+                            ? stop(stop, attempts - 1, deadlineNanos)
+                            : CompletableFuture.failedFuture(thrown);
+                });
+    }
+
+    private void forgetOld(Stopped latest, long deadlineNanos) {
+        for (Stopped old : stopped.add(latest)) {
+            orMissing(records.delete(RecordKind.SESSION, old.subscriber(), old.version(), deadlineNanos));
+        }
+    }
+
+    private boolean isOver(View recorded, RadiusPacket stop) {
+        return !isStopped(recorded)
+                && (areNamed(recorded, stop) ? !isOf(recorded, stop) : hasBegunBefore(recorded, stop));
+    }
+
+    /**
+     * Of the session that a gateway says is there. Another name alone does not make it a former one: it may be that of the
+     * latest session, of which this is the first report to arrive.
+     */
+    CompletableFuture<Standing> standing(RadiusPacket report) {
+        return recorded(report)
+                .thenApply(found -> found.map(view -> standing(view, report)).orElse(Standing.LATEST));
+    }
+
+    private Standing standing(View recorded, RadiusPacket report) {
+        if (isStopped(recorded)) {
+            return isOf(recorded, report) ? Standing.STOPPED : Standing.LATEST;
+        }
+        return !isOf(recorded, report) && hasBegunBefore(recorded, report) ? Standing.FORMER : Standing.LATEST;
+    }
+
+    private static boolean isStopped(View recorded) {
+        return STOPPED.equals(recorded.fields().get("state"));
+    }
+
+    private static boolean areNamed(View recorded, RadiusPacket packet) {
+        return !packet.text("Acct-Session-Id").isEmpty()
+                && !recorded.fields().getOrDefault("session_id", "").equals("");
+    }
+
+    /** Gateways name sessions each for itself. */
+    private static boolean isOf(View recorded, RadiusPacket packet) {
+        return areNamed(recorded, packet)
+                && packet.text("Acct-Session-Id").equals(recorded.fields().get("session_id"))
+                && packet.gateway().equals(recorded.fields().getOrDefault("bng_id", ""));
+    }
+
+    private boolean hasBegunBefore(View recorded, RadiusPacket packet) {
+        long started = (Long) recorded.fields().getOrDefault("started_at", 0L);
+        return beganSeconds(packet) + SLACK_SECONDS < started;
+    }
+
+    private static CompletableFuture<Void> orMissing(CompletableFuture<?> write) {
+        return write.handle((done, thrown) -> {
+            noteMissing(thrown);
+            return null;
+        });
+    }
+
+    private static void noteMissing(@Nullable Throwable thrown) {
+        if (thrown != null) {
+            LOG.atDebug().addKeyValue("reason", Problems.of(thrown).reason()).log("a session was not written down");
+        }
+    }
+}

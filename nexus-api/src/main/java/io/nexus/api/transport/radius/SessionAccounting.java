@@ -1,0 +1,153 @@
+package io.nexus.api.transport.radius;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.api.transport.radius.packet.ClassAttribute;
+import io.nexus.api.transport.radius.packet.PacketIdentity;
+import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.api.transport.radius.packet.ReportedAddresses;
+import io.nexus.api.transport.radius.packet.Subscriber;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Turns a Start, Interim-Update or Stop into a {@link SessionReport}, has a {@link ReportDelivery} take it to the pools, and
+ * updates the session record. The pools' leaders decide what the report does. Thread-safe, never blocks.
+ */
+final class SessionAccounting {
+    private static final long MILLIS_PER_SECOND = 1_000;
+    /** RADIUS integers have 32 bits. */
+    private static final long INTEGER_MAX = 0xffff_ffffL;
+
+    private final LineLeaseService leases;
+    private final LookupService lookups;
+    private final PoolService pools;
+    private final RadiusSessions records;
+
+    SessionAccounting(LineLeaseService leases, LookupService lookups, PoolService pools, RadiusSessions records) {
+        this.leases = leases;
+        this.lookups = lookups;
+        this.pools = pools;
+        this.records = records;
+    }
+
+    CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos) {
+        ReportedAddresses addresses = ReportedAddresses.of(packet);
+        ClassAttribute tag = ClassAttribute.in(packet);
+        PacketIdentity identity = PacketIdentity.of(packet);
+        String nameProblem = Ids.subscriberProblem(packet.subscriber());
+        boolean isNamed = nameProblem == null;
+        if (nameProblem != null && addresses.entries().isEmpty() && tag.leases().isEmpty()) {
+            packet.requireSubscriber();
+            throw Problem.field("subscriber_id", "%s", nameProblem).exception();
+        }
+        CompletableFuture<Subscriber> found = isNamed
+                ? Subscriber.find(leases, packet.subscriber())
+                : CompletableFuture.completedFuture(Subscriber.UNNAMED);
+        CompletableFuture<Boolean> recorded =
+                isNamed ? records.showsAnother(packet) : CompletableFuture.completedFuture(false);
+        return found.thenCompose(subscriber -> recorded.thenCompose(showsAnother -> {
+            Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsAnother);
+            SessionReport report = report(packet, identity, flags, subscriber, tag);
+            ReportDelivery.Packet delivered = new ReportDelivery.Packet(
+                    report, addresses, tag, seconds(packet, "Acct-Delay-Time"), seconds(packet, "Acct-Session-Time"));
+            return new ReportDelivery(leases, lookups, pools, delivered, deadlineNanos)
+                    .deliver(subscriber, space)
+                    .thenCompose(outcomes -> finish(packet, report, outcomes, showsAnother, deadlineNanos));
+        }));
+    }
+
+    private static Set<Flag> flags(
+            RadiusPacket packet,
+            boolean isStop,
+            ReportedAddresses addresses,
+            Subscriber subscriber,
+            boolean showsAnother) {
+        Set<Flag> flags = EnumSet.noneOf(Flag.class);
+        if (isStop) {
+            flags.add(Flag.STOP);
+        }
+        if (packet.isServiceSession()) {
+            flags.add(Flag.SERVICE);
+        }
+        if (addresses.isOnlyIpv6()) {
+            flags.add(Flag.ONLY_IPV6);
+        }
+        if (showsAnother
+                || (addresses.isOnlyIpv6() && subscriber.leases().stream().anyMatch(SessionAccounting::isIpv4))) {
+            flags.add(Flag.HAS_SIBLINGS);
+        }
+        return flags;
+    }
+
+    private SessionReport report(
+            RadiusPacket packet, PacketIdentity identity, Set<Flag> flags, Subscriber subscriber, ClassAttribute tag) {
+        long ageSeconds = seconds(packet, "Acct-Delay-Time") + seconds(packet, "Acct-Session-Time");
+        long began = packet.receivedMillis(records.nowMillis()) - ageSeconds * MILLIS_PER_SECOND;
+        String sessionId = identity.sessionId();
+        return new SessionReport(
+                flags,
+                subscriber.id(),
+                identity.bng(),
+                identity.line(),
+                identity.attachment(),
+                sessionId,
+                PacketIdentity.sessionId(packet.parentSessionId()),
+                tag.login(),
+                (int) Math.min(packet.whole("Acct-Link-Count"), Integer.MAX_VALUE),
+                Math.max(0, began),
+                sessionId.isEmpty() ? 0 : identity.hashAtBng(sessionId, packet.subscriber(), identity.mac()));
+    }
+
+    /** Updates the session record, and fails with the first refusal. */
+    private CompletableFuture<Void> finish(
+            RadiusPacket packet,
+            SessionReport report,
+            List<Outcome.Reported> outcomes,
+            boolean showsAnother,
+            long deadlineNanos) {
+        for (Outcome.Reported outcome : outcomes) {
+            Outcome.Rejected refusal = outcome.refusal();
+            if (refusal != null) {
+                throw new Problem(refusal.reason(), refusal.detail(), refusal.field(), null).exception();
+            }
+        }
+        List<LeaseMatch> matches =
+                outcomes.stream().flatMap(outcome -> outcome.matches().stream()).toList();
+        String holder = matches.isEmpty() ? report.subscriber() : matches.get(0).subscriber();
+        if (holder.isEmpty() || (matches.isEmpty() && outcomes.stream().anyMatch(Outcome.Reported::isLate))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RadiusPacket recorded = holder.equals(report.subscriber())
+                ? packet
+                : new RadiusPacket(packet.attributes(), holder, packet.gateway(), packet.receivedSeconds());
+        if (!report.is(Flag.STOP)) {
+            return report.is(Flag.SERVICE)
+                    ? CompletableFuture.completedFuture(null)
+                    : records.reportedUnlessParentIsShown(recorded, deadlineNanos);
+        }
+        boolean isOffline = matches.isEmpty()
+                ? !showsAnother && !report.is(Flag.SERVICE)
+                : matches.stream().noneMatch(LeaseMatch::isInUse);
+        return isOffline ? records.loggedOut(recorded, deadlineNanos) : CompletableFuture.completedFuture(null);
+    }
+
+    private static long seconds(RadiusPacket packet, String attribute) {
+        return Math.min(packet.whole(attribute), INTEGER_MAX);
+    }
+
+    private static boolean isIpv4(StoredUnit unit) {
+        return unit.pool().spec().cidr().family() == Family.IPV4;
+    }
+}

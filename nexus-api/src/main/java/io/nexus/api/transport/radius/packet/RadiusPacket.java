@@ -1,0 +1,209 @@
+package io.nexus.api.transport.radius.packet;
+
+import io.nexus.api.error.Problem;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * A request that a gateway sent to its RADIUS server, as that server tells it.
+ *
+ * @param attributes values by the names of FreeRADIUS' dictionaries, not yet decoded: see {@link #values}
+ * @param subscriber whom it is about; empty: as User-Name says
+ * @param gateway from which it came; empty: as NAS-Identifier says, or the NAS' address
+ * @param receivedSeconds when that server got it, in Unix seconds by its clock; 0: it does not say
+ */
+public record RadiusPacket(
+        Map<String, List<String>> attributes, String subscriber, String gateway, long receivedSeconds) {
+    private static final List<String> GATEWAYS = List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
+    private static final long GIGAWORD = 1L << 32;
+    /** RADIUS servers give a request up before: what seems to be older comes from one whose clock is wrong. */
+    private static final long UNDER_WAY_SECONDS_MAX = 120;
+
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    public RadiusPacket {
+        attributes = Map.copyOf(attributes);
+        subscriber = subscriber.isEmpty() ? AttributeText.decode(first(attributes, "User-Name")) : subscriber;
+        gateway = gateway.isEmpty() ? gatewayLabel(attributes) : gateway;
+    }
+
+    /** What the packet is about must be said. */
+    public RadiusPacket requireSubscriber() {
+        if (subscriber.isEmpty()) {
+            throw Problem.field("User-Name", "is missing").exception();
+        }
+        return this;
+    }
+
+    /** What follows the last {@code @} of the user name, in lower case; empty if there is none. */
+    public String realm() {
+        String user = text("User-Name");
+        int at = user.lastIndexOf('@');
+        return at < 0 ? "" : user.substring(at + 1).toLowerCase(Locale.ROOT);
+    }
+
+    /** Empty if it is not there. */
+    public String text(String name) {
+        return AttributeText.decode(first(attributes, name));
+    }
+
+    /** The non-empty values of an attribute. Text is decoded; octet attributes stay in {@code 0x} hex. */
+    public List<String> values(String name) {
+        return attributes.getOrDefault(name, List.of()).stream()
+                .map(AttributeText::decode)
+                .filter(value -> !value.isEmpty())
+                .toList();
+    }
+
+    /** An opaque identifier: text if it is printable, otherwise {@code 0x} hex; empty if it is absent. */
+    String identifier(String name) {
+        return AttributeText.identifier(first(attributes, name));
+    }
+
+    /** The value of the Cisco-AVPair {@code key=value}, read like an {@link #identifier}. */
+    String ciscoPair(String key) {
+        String prefix = key + "=";
+        return attributes.getOrDefault("Cisco-AVPair", List.of()).stream()
+                .filter(pair -> pair.startsWith(prefix))
+                .map(pair -> AttributeText.identifier(pair.substring(prefix.length())))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** 0 if it is not there, or no number. */
+    public long whole(String name) {
+        String text = text(name);
+        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
+    }
+
+    /**
+     * When the RADIUS server got it, which may have asked other nodes before: the beginning of that second. Now, where it
+     * does not say so, or cannot be right.
+     */
+    public long receivedMillis(long nowMillis) {
+        long secondsAgo = nowMillis / MILLIS_PER_SECOND - receivedSeconds;
+        return secondsAgo < 0 || secondsAgo > UNDER_WAY_SECONDS_MAX ? nowMillis : receivedSeconds * MILLIS_PER_SECOND;
+    }
+
+    /** A count of octets, of which RADIUS sends the upper half apart. */
+    public long octets(String direction) {
+        return whole("Acct-" + direction + "-Gigawords") * GIGAWORD + whole("Acct-" + direction + "-Octets");
+    }
+
+    /** The line for display, as the access node or else the BNG names it. It fits an {@link Attachment}. */
+    public String circuit() {
+        return LineAttributes.circuit(this);
+    }
+
+    /** The device's MAC in lower case with colons; empty if unknown. */
+    public String mac() {
+        return LineAttributes.mac(this);
+    }
+
+    /** Calling-Station-Id where it labels a line; empty where it is only a MAC, an IP address or a placeholder. */
+    public String callerId() {
+        return LineAttributes.callerId(this);
+    }
+
+    /** The access node's circuit id, of any length; empty if unknown. */
+    public String agentCircuitId() {
+        return LineAttributes.agentCircuitId(this);
+    }
+
+    /** The access node's remote id, of any length; empty if unknown. */
+    public String agentRemoteId() {
+        return LineAttributes.agentRemoteId(this);
+    }
+
+    /** NAS-Port-Id without the parts that change when a device redials; empty if unknown. Many lines may share one port. */
+    public String portId() {
+        return LineAttributes.portId(this);
+    }
+
+    /** NAS-Identifier, of any length; empty if unknown. */
+    public String nasName() {
+        return identifier("NAS-Identifier");
+    }
+
+    /** NAS-IP-Address in canonical text; empty if unknown. */
+    public String nasIpv4() {
+        return address("NAS-IP-Address");
+    }
+
+    /** NAS-IPv6-Address in canonical text; empty if unknown. */
+    public String nasIpv6() {
+        return address("NAS-IPv6-Address");
+    }
+
+    /** The IPv4 or IPv6 address from which the RADIUS server received the packet, in canonical text; empty if unknown. */
+    public String source() {
+        return address("Packet-Src-IP-Address");
+    }
+
+    /** The id of the session or bundle that this session belongs to; empty if there is none, or if it is the session's own. */
+    public String parentSessionId() {
+        return AccountingAttributes.parentSessionId(this);
+    }
+
+    /** Whether the packet itself proves that it reports a service under a parent session. */
+    public boolean isServiceSession() {
+        return AccountingAttributes.isServiceSession(this);
+    }
+
+    /** Event-Timestamp in Unix seconds; 0 if it is absent or unreadable. */
+    public long eventSeconds() {
+        return AccountingAttributes.eventSeconds(this);
+    }
+
+    /** False if this Accounting-On or Accounting-Off shows that it concerns only a part of the BNG. */
+    public boolean isWholeBngRestart() {
+        return AccountingAttributes.isWholeBngRestart(this);
+    }
+
+    /** What the gateway says that the subscriber uses. */
+    public List<Prefix> addresses() {
+        List<Prefix> all = new ArrayList<>();
+        for (RadiusAttribute attribute : RadiusAttribute.values()) {
+            for (String text : values(attribute.text())) {
+                Parsed<Prefix> parsed = AddressText.parseAddressOrPrefix(text);
+                if (parsed.isOk()) {
+                    all.add(parsed.get());
+                }
+            }
+        }
+        return all;
+    }
+
+    private static String first(Map<String, List<String>> attributes, String name) {
+        List<String> values = attributes.getOrDefault(name, List.of());
+        return values.isEmpty() ? "" : values.get(0);
+    }
+
+    private String address(String name) {
+        Parsed<Prefix> parsed = AddressText.parseAddress(text(name));
+        boolean isKnown =
+                parsed.isOk() && (parsed.get().hi() != 0 || parsed.get().lo() != 0);
+        return isKnown ? parsed.get().address() : "";
+    }
+
+    /** The first name or address of the BNG that is printable and fits an {@link Attachment}. */
+    private static String gatewayLabel(Map<String, List<String>> attributes) {
+        for (String name : GATEWAYS) {
+            String text = AttributeText.identifier(first(attributes, name));
+            if (!text.isEmpty()
+                    && !AttributeText.isHex(text)
+                    && Ids.attachmentProblem(text, Attachment.GATEWAY_BYTES_MAX) == null) {
+                return text;
+            }
+        }
+        return "";
+    }
+}

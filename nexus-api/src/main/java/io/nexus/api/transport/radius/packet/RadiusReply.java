@@ -1,0 +1,91 @@
+package io.nexus.api.transport.radius.packet;
+
+import io.nexus.api.service.Holding;
+import io.nexus.api.transport.radius.LeaseSource;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.IspSpec;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The attributes of an Access-Accept: what was given, and what the pools and the ISP say besides. Pure. */
+public final class RadiusReply {
+    /** A lease outlives two reports that get lost. */
+    public static final int REPORTS_PER_LEASE = 3;
+    /** RFC 2869, section 5.16. */
+    public static final long REPORT_SECONDS_MIN = 60;
+
+    public static final String INTERVAL = "Acct-Interim-Interval";
+
+    private RadiusReply() {}
+
+    /** A lease of the login, and where it came from. */
+    public record Given(Holding holding, LeaseSource source) {}
+
+    /**
+     * Values by attribute name. The ISP's own attributes override the others, except that its Class is sent beside ours.
+     *
+     * @param classValue empty for none
+     */
+    public static Map<String, List<String>> attributes(List<Given> all, @Nullable IspSpec isp, String classValue) {
+        Map<String, List<String>> reply = new TreeMap<>();
+        List<Prefix> servers = new ArrayList<>();
+        long shortest = Long.MAX_VALUE;
+        for (Given given : all) {
+            if (given.source.requested() == null) { // a static address is in the reply already
+                RadiusAttribute attribute = given.source.attribute();
+                Prefix prefix = given.holding.allocation().prefix();
+                boolean isAddress = attribute == RadiusAttribute.FRAMED_IP_ADDRESS
+                        || attribute == RadiusAttribute.FRAMED_IPV6_ADDRESS;
+                reply.put(
+                        attribute.text(),
+                        List.of(isAddress ? prefix.address() : prefix.address() + "/" + prefix.length()));
+            }
+            PoolEntry pool = given.holding.pool();
+            if (pool != null) {
+                pool.spec().dns().stream()
+                        .filter(server -> !servers.contains(server))
+                        .forEach(servers::add);
+            }
+            // A permanent allocation needs reports too: they show that its line is still online.
+            shortest = Math.min(shortest, given.source.leaseSeconds());
+        }
+        if (shortest != Long.MAX_VALUE) {
+            reply.put(INTERVAL, List.of(Long.toString(shortest / REPORTS_PER_LEASE)));
+        }
+        nameServers(reply, isp == null || isp.dns().isEmpty() ? servers : isp.dns());
+        if (isp != null) {
+            isp.attributes().forEach((name, value) -> reply.put(name, List.of(value)));
+        }
+        if (!classValue.isEmpty()) {
+            reply.merge(ClassAttribute.NAME, List.of(classValue), (own, ours) -> List.of(own.get(0), classValue));
+        }
+        return reply;
+    }
+
+    private static void nameServers(Map<String, List<String>> reply, List<Prefix> servers) {
+        List<String> ipv4 = of(Family.IPV4, servers);
+        List<String> ipv6 = of(Family.IPV6, servers);
+        if (!ipv4.isEmpty()) {
+            reply.put("MS-Primary-DNS-Server", List.of(ipv4.get(0)));
+        }
+        if (ipv4.size() > 1) {
+            reply.put("MS-Secondary-DNS-Server", List.of(ipv4.get(1)));
+        }
+        if (!ipv6.isEmpty()) {
+            reply.put("DNS-Server-IPv6-Address", ipv6);
+        }
+    }
+
+    private static List<String> of(Family family, List<Prefix> servers) {
+        return servers.stream()
+                .filter(server -> server.family() == family)
+                .map(Prefix::address)
+                .toList();
+    }
+}

@@ -1,0 +1,116 @@
+package io.nexus.api.watch.keyspace;
+
+import io.nexus.crdt.Digest;
+import io.nexus.crdt.records.Bookmark;
+import io.nexus.crdt.records.Origin;
+import io.nexus.crdt.records.RevisionCodec;
+import io.nexus.crdt.records.VersionVector;
+import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.codec.MalformedBytes;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Bookmarks in a few characters. A vector has an entry for each incarnation that ever wrote; here only the last one of each
+ * node is named, by a hash. The older ones write no more, so whoever reads this takes them as they are in its own vector,
+ * and a digest of the whole tells whether that was right. Stateless.
+ */
+final class BookmarkText {
+    private static final int ENTRY_BYTES = 6;
+
+    private BookmarkText() {}
+
+    /** Base64url without padding. */
+    static String encode(Bookmark bookmark) {
+        VersionVector seen = bookmark.seen();
+        VersionVector all = bookmark.perhaps();
+        Map<UUID, Origin> last = lastOfEachNode(all.seqs().keySet());
+        List<Origin> named = all.seqs().keySet().stream()
+                .filter(origin -> origin.equals(last.get(origin.node())) || all.seq(origin) > seen.seq(origin))
+                .toList();
+        ByteWriter out = new ByteWriter(16 + 12 * named.size()).vint(named.size());
+        for (Origin origin : named) {
+            long seq = seen.seq(origin);
+            out.u32(id(origin)).vint(seq).vint(all.seq(origin) - seq);
+        }
+        out.u64(digest(seen));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
+    }
+
+    /**
+     * The inverse of encode.
+     *
+     * @param here of the replica that is to go on from there
+     * @return empty if that has not the same older writes, or does not know a writer
+     * @throws MalformedBytes if this is no bookmark
+     */
+    static Optional<Bookmark> decode(String text, VersionVector here) {
+        ByteReader in = new ByteReader(bytes(text));
+        Map<Long, Origin> known = new HashMap<>();
+        here.seqs().keySet().forEach(origin -> known.put(id(origin), origin));
+        SortedMap<Origin, Long> seen = new TreeMap<>();
+        SortedMap<Origin, Long> perhaps = new TreeMap<>();
+        List<Origin> named = new ArrayList<>();
+        boolean complete = true;
+        for (int left = in.count(ENTRY_BYTES); left > 0; left--) {
+            Origin origin = known.get(in.u32());
+            long seq = in.vint();
+            long beyond = in.vint();
+            if (origin == null) {
+                complete = false;
+            } else {
+                named.add(origin);
+                put(seen, origin, seq);
+                put(perhaps, origin, seq + beyond);
+            }
+        }
+        long digest = in.u64();
+        in.end();
+        Map<UUID, Origin> last = lastOfEachNode(named);
+        here.seqs().forEach((origin, seq) -> {
+            Origin newest = last.get(origin.node());
+            if (newest != null && origin.compareTo(newest) < 0 && !named.contains(origin)) {
+                seen.put(origin, seq);
+                perhaps.put(origin, seq);
+            }
+        });
+        Bookmark bookmark = new Bookmark(new VersionVector(seen), new VersionVector(perhaps));
+        return complete && digest(bookmark.seen()) == digest ? Optional.of(bookmark) : Optional.empty();
+    }
+
+    private static byte[] bytes(String text) {
+        try {
+            return Base64.getUrlDecoder().decode(text);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedBytes("no base64");
+        }
+    }
+
+    private static void put(SortedMap<Origin, Long> seqs, Origin origin, long seq) {
+        if (seq > 0) {
+            seqs.put(origin, seq);
+        }
+    }
+
+    private static Map<UUID, Origin> lastOfEachNode(Iterable<Origin> origins) {
+        Map<UUID, Origin> last = new HashMap<>();
+        origins.forEach(origin -> last.merge(origin.node(), origin, (a, b) -> a.compareTo(b) > 0 ? a : b));
+        return last;
+    }
+
+    private static long id(Origin origin) {
+        return Digest.of(RevisionCodec.encode(origin), new byte[0]).lo() & 0xffff_ffffL;
+    }
+
+    private static long digest(VersionVector vector) {
+        return Digest.of(RevisionCodec.encode(vector), new byte[0]).lo();
+    }
+}

@@ -1,0 +1,85 @@
+package io.nexus.api.watch.keyspace;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.api.mapping.CatalogueJson;
+import io.nexus.api.service.directory.CatalogueDirectory;
+import io.nexus.statemachine.catalogue.CatalogueKeys;
+import io.nexus.statemachine.codec.IspEntryCodec;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.IspEntry;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /nexus/groups/{id}} and {@code /nexus/isps/{id}}, out of this node's copy of the catalogue. */
+public final class CatalogueSubtrees {
+    private static final int META = 0;
+    private static final String GROUPS = "groups";
+    private static final String ISPS = "isps";
+
+    /** Of the subtrees. */
+    public static final List<String> NAMES = List.of(GROUPS, ISPS);
+
+    /** The kinds of rows of stream 0 that they show. */
+    public static final List<Integer> KINDS = List.of(CatalogueKeys.GROUP, CatalogueKeys.ISP);
+
+    private CatalogueSubtrees() {}
+
+    public static List<Subtree> of(CatalogueDirectory directory) {
+        return List.of(
+                new Entries<>(GROUPS, directory::group, directory::groups, GroupEntry::id, CatalogueJson::group),
+                new Entries<>(
+                        ISPS, directory::isp, directory::isps, isp -> isp.spec().id(), CatalogueJson::isp));
+    }
+
+    /** One key and its value. */
+    public record Shown(KeyPath key, JsonNode json) {}
+
+    /** What the row of an ISP is in the key space. */
+    public static Shown isp(byte[] value) {
+        IspEntry isp = IspEntryCodec.decode(ByteBuffer.wrap(value));
+        return new Shown(KeyPath.of(ISPS, isp.spec().id()), CatalogueJson.isp(isp));
+    }
+
+    /** Null: there is none of that id. */
+    private interface Finder<E> {
+        @Nullable
+        E find(String id);
+    }
+
+    private record Entries<E>(
+            String name,
+            Finder<E> finder,
+            Supplier<List<E>> all,
+            Function<E, String> id,
+            Function<E, ? extends JsonNode> json)
+            implements Subtree {
+        @Override
+        public Value get(List<String> path) {
+            E found = path.size() == 1 ? finder.find(path.get(0)) : null;
+            return new Value(found == null ? null : json.apply(found), Set.of(META));
+        }
+
+        @Override
+        public Page list(List<String> path, String after, int max) {
+            if (!path.isEmpty()) {
+                return new Page(List.of(), null, Set.of(META));
+            }
+            TreeMap<String, E> byId = new TreeMap<>();
+            all.get().forEach(entry -> byId.put(id.apply(entry), entry));
+            List<Child> children = new ArrayList<>();
+            for (E entry : byId.tailMap(after, false).values()) {
+                if (children.size() == max) {
+                    return new Page(children, children.get(max - 1).name(), Set.of(META));
+                }
+                children.add(Child.leaf(id.apply(entry), json.apply(entry)));
+            }
+            return new Page(children, null, Set.of(META));
+        }
+    }
+}

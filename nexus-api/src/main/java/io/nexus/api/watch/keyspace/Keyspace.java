@@ -1,0 +1,141 @@
+package io.nexus.api.watch.keyspace;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.CopyAges;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key space of this node: answers from its own store, with position and age. Thread-safe, never blocks: the reading
+ * is done by the executor. Futures fail with {@link ProblemException}.
+ */
+public final class Keyspace {
+    public static final int PAGE_DEFAULT = 100;
+    public static final int PAGE_MAX = 1_000;
+    private static final int TOKEN_MAX = 1_024;
+
+    private final Map<String, Subtree> subtrees = new TreeMap<>();
+    private final CopyAges ages;
+    private final Executor executor;
+
+    /**
+     * @param subtrees with different names
+     * @param executor may block; a task too many is refused with a {@link ProblemException}
+     */
+    public Keyspace(List<Subtree> subtrees, CopyAges ages, Executor executor) {
+        for (Subtree subtree : subtrees) {
+            if (this.subtrees.put(subtree.name(), subtree) != null) {
+                throw new IllegalArgumentException("two subtrees " + subtree.name());
+            }
+        }
+        this.ages = ages;
+        this.executor = executor;
+    }
+
+    /**
+     * What one key has.
+     *
+     * @param key in its canonical spelling
+     * @param json null: no such key here
+     */
+    public record Found(String key, @Nullable JsonNode json, List<AsOf> asOf, String answeredBy) {}
+
+    /**
+     * Some of what lies below a path.
+     *
+     * @param next "": this was the last page
+     */
+    public record Listing(List<Entry> entries, String next, List<AsOf> asOf, String answeredBy) {}
+
+    /** @param json null for directories and for values too long for a list */
+    public record Entry(
+            String key, boolean directory, @Nullable JsonNode json) {}
+
+    public CompletableFuture<Found> get(String key) {
+        return reading(() -> {
+            List<String> path = KeyPath.parse("key", key).elements();
+            Subtree subtree = path.isEmpty() ? null : subtrees.get(path.get(0));
+            Read read = read(subtree);
+            Subtree.Value value =
+                    subtree == null ? new Subtree.Value(null, Set.of()) : subtree.get(path.subList(1, path.size()));
+            return new Found(new KeyPath(path).toString(), value.json(), read.of(value.segments()), ages.selfId());
+        });
+    }
+
+    /**
+     * What lies directly below a path.
+     *
+     * @param prefix "" is the root
+     * @param size 0: {@value #PAGE_DEFAULT}
+     * @param token of the page before, "" for the first
+     */
+    public CompletableFuture<Listing> list(String prefix, int size, String token) {
+        return reading(() -> {
+            if (size < 0 || size > PAGE_MAX) {
+                throw Problem.field("page_size", "%d is not between 1 and %d", size, PAGE_MAX)
+                        .exception();
+            }
+            if (token.length() > TOKEN_MAX) {
+                throw Problem.field("page_token", "is not the token of a page").exception();
+            }
+            List<String> path = KeyPath.parse("prefix", prefix).elements();
+            Read read = read(path.isEmpty() ? null : subtrees.get(path.get(0)));
+            Subtree.Page page = page(path, token, size == 0 ? PAGE_DEFAULT : size);
+            List<Entry> entries = new ArrayList<>();
+            for (Subtree.Child child : page.children()) {
+                List<String> below = new ArrayList<>(path);
+                below.add(child.name());
+                entries.add(new Entry(new KeyPath(below).toString(), child.directory(), child.json()));
+            }
+            String next = page.next();
+            return new Listing(entries, next == null ? "" : next, read.of(page.segments()), ages.selfId());
+        });
+    }
+
+    /** Before it is read. */
+    private Read read(@Nullable Subtree subtree) {
+        return new Read(ages.now(), subtree == null ? null : subtree.asOf());
+    }
+
+    /** @param besides of what lies in no segment */
+    private record Read(
+            Map<Integer, AsOf> segments, @Nullable AsOf besides) {
+        List<AsOf> of(Set<Integer> picked) {
+            List<AsOf> rows = new ArrayList<>(CopyAges.pick(segments, picked));
+            if (besides != null) {
+                rows.add(besides);
+            }
+            return rows;
+        }
+    }
+
+    private Subtree.Page page(List<String> path, String token, int size) {
+        if (path.isEmpty()) {
+            return new Subtree.Page(
+                    subtrees.keySet().stream().map(Subtree.Child::directory).toList(), null, Set.of());
+        }
+        Subtree subtree = subtrees.get(path.get(0));
+        if (subtree == null) {
+            throw Problem.field("prefix", "there is no %s", new KeyPath(path)).exception();
+        }
+        return subtree.list(path.subList(1, path.size()), token, size);
+    }
+
+    private <T> CompletableFuture<T> reading(Supplier<T> read) {
+        try {
+            return CompletableFuture.supplyAsync(read, executor);
+        } catch (ProblemException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

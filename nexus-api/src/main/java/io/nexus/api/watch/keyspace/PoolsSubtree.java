@@ -1,0 +1,145 @@
+package io.nexus.api.watch.keyspace;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.CutoffsRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.SegmentStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/** {@code /nexus/pools/{pool}/config} and {@code .../bitmap}. */
+public final class PoolsSubtree implements Subtree {
+    /** A bitmap is made of the pool's rows: about a second of reading. */
+    static final int BITMAP_ROWS_MAX = 1 << 20;
+
+    private static final int META = 0;
+    private static final String CONFIG = "config";
+    private static final String BITMAP = "bitmap";
+    private static final String THRESHOLD = "threshold";
+
+    private final NodeStore store;
+    private final PoolDirectory pools;
+    private final Values values;
+
+    public PoolsSubtree(NodeStore store, PoolDirectory pools, Values values) {
+        this.store = store;
+        this.pools = pools;
+        this.values = values;
+    }
+
+    @Override
+    public String name() {
+        return "pools";
+    }
+
+    @Override
+    public Value get(List<String> path) {
+        PoolEntry pool = path.size() == 2 ? pools.byId(path.get(0)) : null;
+        if (pool == null) {
+            return new Value(null, Set.of(META));
+        }
+        return switch (path.get(1)) {
+            case CONFIG -> new Value(values.pool(pool), Set.of(META));
+            case THRESHOLD -> new Value(threshold(pool), Set.of(META, pool.segment()));
+            case BITMAP -> new Value(bitmap(pool), Set.of(META, pool.segment()));
+            default -> new Value(null, Set.of(META));
+        };
+    }
+
+    @Override
+    public Page list(List<String> path, String after, int max) {
+        if (path.isEmpty()) {
+            return ids(pools.all(), after, max);
+        }
+        PoolEntry pool = path.size() == 1 ? pools.byId(path.get(0)) : null;
+        List<Child> children = new ArrayList<>();
+        if (pool != null) {
+            children.add(Child.leaf(BITMAP, null));
+            children.add(Child.leaf(CONFIG, values.pool(pool)));
+            ObjectNode threshold = threshold(pool);
+            if (threshold != null) {
+                children.add(Child.leaf(THRESHOLD, threshold));
+            }
+        }
+        return new Page(children, null, Set.of(META));
+    }
+
+    /** Null: the pool has none. */
+    private @Nullable ObjectNode threshold(PoolEntry pool) {
+        PoolUse use = pools.use(pool.instance());
+        return use == null || pool.spec().terms().thresholds().percents().isEmpty()
+                ? null
+                : JsonNodeFactory.instance
+                        .objectNode()
+                        .put("crossed", use.crossed())
+                        .put("allocated", use.allocated())
+                        .put("size", use.size());
+    }
+
+    /** Pools as directories, by id. */
+    static Page ids(List<PoolEntry> all, String after, int max) {
+        List<Child> children = new ArrayList<>();
+        String last = after;
+        for (PoolEntry pool : all) {
+            String id = pool.spec().id();
+            if (id.compareTo(after) <= 0) {
+                continue;
+            }
+            if (children.size() == max) {
+                return new Page(children, last, Set.of(META));
+            }
+            children.add(Child.directory(id));
+            last = id;
+        }
+        return new Page(children, null, Set.of(META));
+    }
+
+    private @Nullable ObjectNode bitmap(PoolEntry pool) {
+        PoolUse use = pools.use(pool.instance());
+        if (use != null && use.allocated() + use.resting() > BITMAP_ROWS_MAX) {
+            throw Problem.field(
+                            "key",
+                            "a bitmap of %d units in use or at rest is more than this node makes at once (%d): list by-pool instead",
+                            use.allocated() + use.resting(),
+                            BITMAP_ROWS_MAX)
+                    .exception();
+        }
+        RoaringBitmap bits = new RoaringBitmap();
+        AtomicInteger held = new AtomicInteger(); // the bitmap would count all its bits anew for each row
+        byte[] prefix = RowKeys.allocationsOf(pool.instance());
+        SegmentStore rows = store.segment(pool.segment());
+        CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // before the rows that it is asked about
+        rows.scan(prefix, prefix, (key, value) -> {
+            if (cutoffs.isHeld(value)) {
+                bits.add((int) RowKeys.unit(key));
+                held.incrementAndGet();
+            }
+            return held.get() <= BITMAP_ROWS_MAX;
+        });
+        bits.runOptimize();
+        ByteBuffer bytes = ByteBuffer.allocate(bits.serializedSizeInBytes());
+        bits.serialize(bytes);
+        AddressPlan plan = AddressPlan.of(pool.spec());
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("format", "roaring-portable")
+                .put("bits", Base64.getEncoder().encodeToString(bytes.array()))
+                .put("allocated", bits.getLongCardinality())
+                .put("size", plan.allocatable())
+                .put("units", plan.unitCount())
+                .put("unit_zero", plan.prefix(0).toString());
+    }
+}

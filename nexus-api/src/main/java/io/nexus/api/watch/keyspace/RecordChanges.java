@@ -1,0 +1,200 @@
+package io.nexus.api.watch.keyspace;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.api.common.concurrent.Lent;
+import io.nexus.api.mapping.RecordJson;
+import io.nexus.api.replication.records.RecordListener;
+import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.record.RecordService;
+import io.nexus.crdt.records.Bookmark;
+import io.nexus.crdt.records.Difference;
+import io.nexus.crdt.records.RecentChanges;
+import io.nexus.crdt.records.RecentChanges.Reach;
+import io.nexus.crdt.records.RecordBatch;
+import io.nexus.crdt.records.Revision;
+import io.nexus.statemachine.codec.MalformedBytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of all records on this node, for those who watch. A position is {@code run.number.bookmark}: the number counts
+ * in one run of one node, the bookmark is good at any.
+ */
+final class RecordChanges implements RecordListener {
+    private static final Pattern POSITION = Pattern.compile("([0-9a-z]{1,16})\\.([0-9]{1,18})\\.([A-Za-z0-9_-]*)");
+    /** Where no number counts. */
+    private static final String NO_RUN = "0.0.";
+    /** Without one the position is good here only. So many characters are two dozen nodes that ever wrote. */
+    private static final int BOOKMARK_MAX = 300;
+
+    private final Records records;
+    private final String run;
+    private final RecentChanges recent;
+    private final List<Runnable> wakes = new CopyOnWriteArrayList<>();
+    private volatile @Nullable Written written;
+
+    /** The bookmark that was written last: most readers are at the same. */
+    private record Written(Bookmark bookmark, String text) {}
+
+    /**
+     * To be made before the records change.
+     *
+     * @param run one to 16 small letters and digits, unique for each start of a node
+     */
+    RecordChanges(Records records, String run) {
+        this.records = records;
+        this.run = run;
+        this.recent = new RecentChanges(records.state());
+        records.listen(this);
+    }
+
+    @Override
+    public void changed(RecordBatch batch) {
+        recent.add(batch);
+        wakes.forEach(Runnable::run);
+    }
+
+    /** What one subtree shows of it. */
+    ChangeSource of(Function<String, @Nullable List<String>> paths) {
+        return new ChangeSource() {
+            @Override
+            public String position() {
+                return text(recent.last());
+            }
+
+            @Override
+            public Reading read(String after, int max) {
+                return RecordChanges.this.read(after, max, paths);
+            }
+
+            @Override
+            public void addWake(Runnable wake) {
+                wakes.add(wake);
+            }
+
+            @Override
+            public void removeWake(Runnable wake) {
+                wakes.remove(wake);
+            }
+        };
+    }
+
+    private String text(RecentChanges.Place place) {
+        return run + "." + place.number() + "." + text(place.bookmark());
+    }
+
+    private String text(Bookmark bookmark) {
+        Written known = written;
+        if (known == null || !known.bookmark.equals(bookmark)) {
+            String text = BookmarkText.encode(bookmark);
+            known = new Written(bookmark, text.length() > BOOKMARK_MAX ? "" : text);
+            written = known;
+        }
+        return known.text;
+    }
+
+    private ChangeSource.Reading read(String after, int max, Function<String, @Nullable List<String>> paths) {
+        Matcher position = POSITION.matcher(after);
+        if (!position.matches()) {
+            return new ChangeSource.Lost("this is no place in the records");
+        }
+        if (position.group(1).equals(run)) {
+            long number = Long.parseLong(position.group(2));
+            RecentChanges.Part part = recent.after(number, key -> paths.apply(key) != null, max);
+            if (part != null) {
+                List<ChangeSource.KeyChange> shown = new ArrayList<>();
+                part.changes().forEach(change -> add(shown, paths, change.key(), change.after(), change.before()));
+                return new ChangeSource.Changes(shown, text(part.next()));
+            }
+        }
+        return fromElsewhere(position.group(3), paths);
+    }
+
+    private ChangeSource.Reading fromElsewhere(String text, Function<String, @Nullable List<String>> paths) {
+        try {
+            Optional<Bookmark> from = BookmarkText.decode(text, recent.state().vector());
+            Reach reach = from.map(recent::reach).orElse(Reach.NOT_YET);
+            if (reach == Reach.YES) {
+                return new ChangeSource.Differs(new Rest(from.get(), paths));
+            }
+            return reach == Reach.NOT_YET
+                    ? new ChangeSource.Behind()
+                    : new ChangeSource.Lost("too much happened to the records since then");
+        } catch (MalformedBytes e) {
+            return new ChangeSource.Lost("this place in the records is good only where it was given");
+        }
+    }
+
+    private static void add(
+            List<ChangeSource.KeyChange> shown,
+            Function<String, @Nullable List<String>> paths,
+            String key,
+            @Nullable Revision now,
+            @Nullable Revision before) {
+        List<String> path = paths.apply(key);
+        if (path != null) {
+            shown.add(new ChangeSource.KeyChange(path, json(now), json(before)));
+        }
+    }
+
+    private static @Nullable JsonNode json(@Nullable Revision revision) {
+        return revision == null || !revision.live() ? null : RecordJson.of(RecordService.view(revision));
+    }
+
+    /** Reads what somebody lacks who comes from another node, or another run. */
+    private final class Rest implements ChangeSource.Rest {
+        private static final int PAGE_BYTES = 64 << 10;
+
+        private final Function<String, @Nullable List<String>> paths;
+        private final Lent<Difference> lent;
+        private @Nullable List<ChangeSource.KeyChange> ahead;
+
+        Rest(Bookmark from, Function<String, @Nullable List<String>> paths) {
+            this.paths = paths;
+            // Between two writes the store is where the last change left it.
+            this.lent = new Lent<>(() -> records.betweenWrites(() -> difference(from)), Difference::close);
+        }
+
+        private Optional<Difference> difference(Bookmark from) {
+            return recent.reach(from) == Reach.YES
+                    ? Optional.of(recent.difference(from, records.snapshot()))
+                    : Optional.empty();
+        }
+
+        @Override
+        public ChangeSource.@Nullable Changes next() {
+            return lent.use(this::page);
+        }
+
+        /** Reads one page ahead, so that the last one leads to the place after it. */
+        private ChangeSource.Changes page(Difference difference) {
+            List<ChangeSource.KeyChange> page = ahead == null ? read(difference) : ahead;
+            List<ChangeSource.KeyChange> following = page.isEmpty() ? page : read(difference);
+            ahead = following;
+            String next = following.isEmpty() ? text(difference.end()) : NO_RUN + text(difference.during());
+            return new ChangeSource.Changes(page, next);
+        }
+
+        /** Empty at the end. */
+        private List<ChangeSource.KeyChange> read(Difference difference) {
+            List<ChangeSource.KeyChange> shown = new ArrayList<>();
+            List<Revision> page;
+            do {
+                page = difference.next(PAGE_BYTES);
+                page.forEach(revision -> add(shown, paths, revision.key(), revision, null));
+            } while (shown.isEmpty() && !page.isEmpty());
+            return shown;
+        }
+
+        @Override
+        public void close() {
+            lent.close();
+        }
+    }
+}

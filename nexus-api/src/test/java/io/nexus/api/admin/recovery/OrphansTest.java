@@ -1,0 +1,171 @@
+package io.nexus.api.admin.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexus.api.admin.recovery.replay.OrphanSearch;
+import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.api.error.ProblemException;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.local.NoPeers;
+import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.crdt.Branches;
+import io.nexus.crdt.Digest;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.Orphan;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.NexusIndexRule;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.storage.InMemoryNodeStore;
+import io.nexus.statemachine.storage.RowUpdate;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A segment was rebuilt as incarnation 3, and is lost again. The copies that had more were put right meanwhile. */
+class OrphansTest implements Orphans.Nodes {
+    private static final int SEGMENT = 4;
+    private static final int BEGUN = 3;
+    private static final long NONCE = 77;
+
+    @TempDir
+    Path dir;
+
+    /** Another node, which answers or does not. */
+    private boolean answers;
+
+    private final Map<String, InMemoryNodeStore> copies = Map.of(
+            "n2", new InMemoryNodeStore(new NexusIndexRule()), "n3", new InMemoryNodeStore(new NexusIndexRule()));
+
+    @Override
+    public CopyRows open(CopyFound copy, int segment) throws IOException {
+        InMemoryNodeStore store = Objects.requireNonNull(copies.get(copy.nodeId()));
+        return CopyRows.open(LocalCluster.NODE, segment, "c", new NoPeers(), store);
+    }
+
+    private CopyFound copy(String id, Position at, Branches branches, RowUpdate... rows) {
+        Position first = new Position(SEGMENT, at.incarnation(), at.nonce(), 1, 1, 5, 0, Digest.ZERO, 0);
+        Objects.requireNonNull(copies.get(id)).segment(SEGMENT).commit(first, List.of(rows));
+        return new CopyFound(id, id, true, at, true, branches, 1, false, -1, 0, false);
+    }
+
+    @Override
+    public boolean fetch(Unsettled.Rebuilt rebuilt) {
+        if (answers) {
+            writeDown(here(), rebuilt.segment(), rebuilt.incarnation());
+        }
+        return answers;
+    }
+
+    private RecoveryFiles here() {
+        return new RecoveryFiles(dir);
+    }
+
+    private static void writeDown(RecoveryFiles files, int segment, int incarnation) {
+        Identity owner = Identity.of("anna");
+        AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 5, 7, owner, new byte[0], 10, 10, 0);
+        writeDown(files, segment, incarnation, owner, row.encode());
+    }
+
+    private static void writeDown(RecoveryFiles files, int segment, int incarnation, Identity owner, byte[] row) {
+        OrphanSearch.Found found = new OrphanSearch.Found(new Orphan(1, 9, row), owner);
+        Incarnation begun =
+                new Incarnation(segment, incarnation, NONCE, Position.start(segment, 1, 9), List.of("n1"), true);
+        Unsettled.pages(begun, Map.of(found, CopyFound.gone("", "n1"))).forEach(page -> Unsettled.keep(files, page));
+    }
+
+    private static RebuildPlan plan(boolean unsettled) {
+        Position position = new Position(SEGMENT, BEGUN, NONCE, 20, 1, 30, 0, Digest.ZERO, 0);
+        CopyFound source = new CopyFound("n2", "n2", true, position, true, Branches.NONE, 0, false, -1, 0, unsettled);
+        return new RebuildPlan(
+                SEGMENT,
+                RebuildPlan.Verdict.LOST,
+                "",
+                source,
+                BEGUN + 1,
+                List.of("n2"),
+                List.of(),
+                List.of(),
+                List.of(source),
+                Map.of(),
+                null);
+    }
+
+    private List<String> owners(boolean unsettled, boolean acceptDataLoss) throws Exception {
+        List<String> owners = new ArrayList<>();
+        new Orphans(here(), this, acceptDataLoss)
+                .of(plan(unsettled))
+                .forEach((found, at) -> owners.add(found.owner().subscriber() + " on " + at.name()));
+        return owners;
+    }
+
+    @Test
+    void whatARecoveryFound_andDidNotSettle_isForTheNext() throws Exception {
+        writeDown(here(), SEGMENT, BEGUN);
+        assertThat(owners(true, false)).containsExactly("anna on n1");
+        assertThat(owners(false, false)).as("entered already").isEmpty();
+    }
+
+    @Test
+    void whatOnlyAnotherNodeWroteDown_isFetched_orMissed() throws Exception {
+        assertThatThrownBy(() -> owners(true, false))
+                .isInstanceOf(ProblemException.class)
+                .hasMessageContaining("--accept-data-loss");
+        assertThat(owners(true, true)).isEmpty();
+        answers = true;
+        assertThat(owners(true, false)).containsExactly("anna on n1");
+    }
+
+    /** The disk with the older copy is back, and the operator asks for that one. */
+    @ParameterizedTest
+    @CsvSource({"2, 260, 300", "1, 230, 200"})
+    void whatWasGivenSinceTheOlderCopy_isFound_whereTheSegmentGoesOnFromThat(int incarnation, long seq, long end)
+            throws Exception {
+        AllocationRow row = new AllocationRow(
+                AllocType.PERMANENT, 1, incarnation, seq, 7, Identity.of("anna"), new byte[0], 10, 10, 0);
+        RowUpdate given = new RowUpdate(RowKeys.allocation(1, 9), null, row.encode());
+        CopyFound older = copy("n2", new Position(SEGMENT, 1, 9, end, 1, end, 0, Digest.ZERO, 0), Branches.NONE);
+        CopyFound newer = copy(
+                "n3",
+                new Position(SEGMENT, 2, 5, 500, 1, 500, 0, Digest.ZERO, 0),
+                Branches.NONE.with(new Branches.Branch(2, 5, 250)),
+                given);
+        List<CopyFound> found = List.of(CopyFound.gone("n1", "n1"), older, newer);
+        RebuildPlan plan = RebuildPlan.of(SEGMENT, List.of("n1", "n2", "n3"), found, "n2", 2, null);
+        assertThat(new Orphans(here(), this, true).of(plan).keySet())
+                .extracting(each -> each.owner().subscriber())
+                .containsExactly("anna");
+    }
+
+    /** Data loss is accepted for what is named, so this has to be named too. */
+    @Test
+    void whatNobodyHasWhoAnswers_isAmongTheLosses_beforeTheyAreAccepted() {
+        Orphans orphans = new Orphans(here(), this, true);
+        assertThat(orphans.checked(plan(false)).losses()).isEmpty();
+        assertThat(orphans.checked(plan(true)).losses())
+                .singleElement()
+                .asString()
+                .contains("no node that answers");
+        answers = true;
+        assertThat(orphans.checked(plan(true)).losses()).isEmpty();
+    }
+
+    /** Or one bad file of one segment would keep all others from being surveyed. */
+    @Test
+    void whatCannotBeRead_failsOnlyWhenItIsNeeded() {
+        writeDown(here(), SEGMENT, BEGUN, Identity.of("anna"), new byte[] {99});
+        assertThat(new Orphans(here(), this, true).checked(plan(true)).losses()).isEmpty();
+        assertThatThrownBy(() -> owners(true, true)).isInstanceOf(MalformedBytes.class);
+    }
+}

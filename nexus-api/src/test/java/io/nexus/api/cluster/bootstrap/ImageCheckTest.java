@@ -1,0 +1,92 @@
+package io.nexus.api.cluster.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.PeerReport.Copy;
+import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
+import io.nexus.api.cluster.heartbeat.OldDisks;
+import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.identity.DiskMarks;
+import io.nexus.api.peer.v1.DiskMark;
+import io.nexus.api.peer.v1.HeardTerm;
+import io.nexus.api.peer.v1.HelloReply;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ImageCheckTest {
+    @TempDir
+    private Path dir;
+
+    private ImageCheck check;
+
+    @BeforeEach
+    void open() {
+        check = new ImageCheck(DiskMarks.open(dir.resolve("marks"), "me"), new OldDisks(), () -> Map.of(0, 4L, 3, 7L));
+    }
+
+    @Test
+    void judge_nobodyRemembersMoreThanTheDisk_starts() {
+        assertThat(check.judge(List.of())).isEmpty();
+        assertThat(check.judge(List.of(told(0, 4), told(3, 6)))).isEmpty();
+    }
+
+    @Test
+    void judge_groupThatIsNotHereAnyMore_isNoSign() {
+        assertThat(check.judge(List.of(told(5, 9)))).isEmpty();
+    }
+
+    @Test
+    void judge_termThatTheDiskDoesNotKnow_refuses() {
+        assertThat(check.judge(List.of(told(0, 4), told(3, 8))))
+                .hasValueSatisfying(refused -> assertThat(refused)
+                        .hasMessageContaining("segment 3")
+                        .hasMessageContaining("term 8")
+                        .hasMessageContaining("old copy"));
+    }
+
+    @Test
+    void judge_markThatTheDiskDoesNotKnow_refuses() {
+        check.marks().raise(List.of());
+        DiskMark last = check.marks().last();
+        HelloReply.Builder reply = HelloReply.newBuilder().setTold(last);
+        assertThat(check.judge(List.of(reply.build()))).isEmpty();
+
+        reply.setTold(last.toBuilder().setCount(last.getCount() + 1));
+        assertThat(check.judge(List.of(reply.build())))
+                .hasValueSatisfying(refused -> assertThat(refused)
+                        .hasMessageContaining("mark 2 of its run 1")
+                        .hasMessageContaining("old copy"));
+    }
+
+    /** It may have stopped before it wrote the newest one down. */
+    @Test
+    void termsTold_areThoseThatWereToldTwice() {
+        PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, () -> 1, id -> id);
+        watch.watch(List.of("x"));
+        watch.answered(report(5));
+        assertThat(watch.termsTold("x")).isEmpty();
+        watch.answered(report(6));
+        assertThat(watch.termsTold("x")).containsExactly(Map.entry(1, 5L));
+        watch.missed("x", "gone");
+        watch.missed("x", "gone");
+        assertThat(watch.termsTold("x")).containsExactly(Map.entry(1, 5L));
+        assertThat(watch.termsTold("y")).isEmpty();
+    }
+
+    private static PeerReport report(long term) {
+        Copy copy = new Copy(1, 9, true, null, term);
+        return new PeerReport("x", 1, Set.of(1), Map.of(), Map.of(1, copy, 2, copy));
+    }
+
+    private static HelloReply told(int segment, long term) {
+        return HelloReply.newBuilder()
+                .addHeard(HeardTerm.newBuilder().setSegment(segment).setTerm(term))
+                .build();
+    }
+}

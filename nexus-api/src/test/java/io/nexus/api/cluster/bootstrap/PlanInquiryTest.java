@@ -1,0 +1,105 @@
+package io.nexus.api.cluster.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.cluster.KeptSeats;
+import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.PlanWire;
+import io.nexus.api.cluster.TestPlans;
+import io.nexus.api.cluster.address.AnnouncedAddresses;
+import io.nexus.api.peer.v1.FoundReply;
+import io.nexus.api.peer.v1.FoundRequest;
+import io.nexus.api.peer.v1.HelloReply;
+import io.nexus.api.peer.v1.HelloRequest;
+import io.nexus.api.peer.v1.ReplaceReply;
+import io.nexus.api.peer.v1.ReplaceRequest;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.NodeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node that was away while another one joined, took its seat in the meta group and leads it. */
+final class PlanInquiryTest extends KeptSeats {
+    private final NodeEntry newcomer = TestPlans.entry("m9:9002");
+    private final List<String> asked = new ArrayList<>();
+    private ClusterPlan told;
+    private PlanInquiry inquiry;
+
+    @BeforeEach
+    void returnWithTheOldPlan() {
+        founded();
+        hostAll(-1);
+        List<NodeEntry> nodes = new ArrayList<>(founding.nodes());
+        nodes.add(newcomer);
+        List<List<String>> seats = new ArrayList<>(founding.seats());
+        seats.set(
+                0,
+                seats.get(0).stream()
+                        .map(node -> node.equals(SELF) ? newcomer.nodeId() : node)
+                        .toList());
+        told = TestPlans.next(founding, nodes, seats);
+        watch.watch(List.of(founding.nodes().get(1).nodeId()));
+        inquiry = new PlanInquiry(self, layout, watch, new Wire(), new AnnouncedAddresses());
+    }
+
+    @Test
+    void look_metaGroupWithoutALeader_hearsThePlan_andThenRemovesWhatIsLeftOfIt() {
+        inquiry.look();
+        wait(3);
+        assertThat(asked).as("nobody answers").isEmpty();
+        report(founding.nodes().get(1).nodeId(), Set.of(), Map.of());
+        wait(2);
+        assertThat(asked).as("there may be an election").isEmpty();
+        wait(1);
+        assertThat(asked).containsExactly(founding.nodes().get(1).peerAddr());
+        assertThat(layout.current()).isEqualTo(told);
+
+        watch.watch(List.of(newcomer.nodeId()));
+        report(newcomer.nodeId(), Set.of(0), Map.of(0, new PeerReport.Led(6, false)));
+        keeper.look();
+        assertThat(done).containsExactly("remove 0");
+    }
+
+    @Test
+    void look_metaGroupWithALeader_asksNobody() {
+        report(founding.nodes().get(1).nodeId(), Set.of(), Map.of());
+        groups.follows(0, 5, founding.nodes().get(1).nodeId(), founding.seats().get(0));
+        wait(9);
+        groups.gone(0);
+        wait(9);
+        assertThat(asked).isEmpty();
+    }
+
+    private void wait(int seconds) {
+        now += TimeUnit.SECONDS.toNanos(seconds);
+        inquiry.look();
+    }
+
+    private final class Wire implements FoundingWire {
+        @Override
+        public CompletableFuture<ReplaceReply> replace(String address, ReplaceRequest request) {
+            asked.add(address);
+            assertThat(request.getNode().getNodeId()).isEqualTo(SELF);
+            return CompletableFuture.completedFuture(ReplaceReply.newBuilder()
+                    .setAccepted(true)
+                    .setPlan(PlanWire.toWire(told))
+                    .build());
+        }
+
+        @Override
+        public CompletableFuture<HelloReply> hello(String address, HelloRequest request) {
+            throw new AssertionError("only the plan is asked for");
+        }
+
+        @Override
+        public CompletableFuture<FoundReply> found(String address, FoundRequest request) {
+            throw new AssertionError("only the plan is asked for");
+        }
+    }
+}

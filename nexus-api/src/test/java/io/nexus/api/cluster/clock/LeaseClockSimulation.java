@@ -1,0 +1,110 @@
+package io.nexus.api.cluster.clock;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Nodes with real {@link LeaseClock}s and simulated time. They exchange heartbeats, and a leader stamps one shared log. */
+final class LeaseClockSimulation {
+    static final long HEARTBEAT_MILLIS = 500;
+
+    private final List<Node> nodes = new ArrayList<>();
+    private long realMillis = 1_800_000_000_000L;
+    private long logMillis;
+    private int leader;
+
+    /** One host. The fields without an accessor are the faults that a test injects. */
+    final class Node {
+        long wallOffsetMillis;
+        long monotonicOffsetMillis;
+        boolean reachable = true;
+        /** Stamps by the wall time and publishes no lease clock. */
+        boolean oldVersion;
+
+        private final String id;
+        private ClockGuard guard;
+        private LeaseClock clock;
+
+        private Node(String id) {
+            this.id = id;
+            guard = newGuard();
+            clock = newClock(guard);
+        }
+
+        LeaseClock clock() {
+            return clock;
+        }
+
+        void restart() {
+            guard = newGuard();
+            clock = newClock(guard);
+        }
+
+        private ClockGuard newGuard() {
+            return new ClockGuard(
+                    () -> Instant.ofEpochMilli(realMillis + wallOffsetMillis),
+                    this::nanos,
+                    ClockGuard.Settings.DEFAULT);
+        }
+
+        private LeaseClock newClock(ClockGuard wall) {
+            return new LeaseClock(wall, this::nanos, ClockGuard.Settings.DEFAULT.max(), () -> logMillis);
+        }
+
+        private long nanos() {
+            return TimeUnit.MILLISECONDS.toNanos(realMillis + monotonicOffsetMillis);
+        }
+
+        private void sendHeartbeats() {
+            List<Node> others =
+                    nodes.stream().filter(node -> !node.id.equals(id)).toList();
+            clock.watch(others.stream().map(node -> node.id).toList());
+            for (Node other : others) {
+                if (reachable && other.reachable) {
+                    long lease = other.oldVersion ? 0 : other.clock.publishedMillis();
+                    clock.heard(other.id, other.clock.wallMillis(), lease, nanos(), nanos());
+                }
+            }
+        }
+    }
+
+    LeaseClockSimulation(int size) {
+        for (int i = 0; i < size; i++) {
+            nodes.add(new Node("n" + i));
+        }
+    }
+
+    Node node(int number) {
+        return nodes.get(number);
+    }
+
+    void lead(int number) {
+        leader = number;
+    }
+
+    void setAllWallOffsets(Duration offset) {
+        nodes.forEach(node -> node.wallOffsetMillis = offset.toMillis());
+    }
+
+    /** The state machine's clock minus real time. A lease ends early by as much as this grows during its life. */
+    long logOffsetMillis() {
+        return logMillis - realMillis;
+    }
+
+    /** Lets time pass in which no node runs. */
+    void skip(Duration time) {
+        realMillis += time.toMillis();
+    }
+
+    void run(Duration time) {
+        for (long passed = 0; passed < time.toMillis(); passed += HEARTBEAT_MILLIS) {
+            realMillis += HEARTBEAT_MILLIS;
+            nodes.forEach(Node::sendHeartbeats);
+            Node stamping = nodes.get(leader);
+            (stamping.oldVersion ? stamping.guard.millis() : stamping.clock.millis())
+                    .ifPresent(stamp -> logMillis = Math.max(logMillis, stamp));
+        }
+    }
+}

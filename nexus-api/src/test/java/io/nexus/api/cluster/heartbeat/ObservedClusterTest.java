@@ -1,0 +1,24 @@
+package io.nexus.api.cluster.heartbeat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.cluster.KeptSeats;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ObservedClusterTest extends KeptSeats {
+    private static final int SEGMENT = 3;
+
+    /** Its store has the new position before anybody who keeps something in memory has heard of the new rows. */
+    @Test
+    void copyThatIsBeingReplaced_hasNoAge() {
+        founded();
+        ObservedCluster cluster = new ObservedCluster(self, layout, watch, freshness);
+        store.at(SEGMENT, 1, 10);
+        freshness.observe(SEGMENT, 1, 10, now);
+        groups.installs(SEGMENT);
+        assertThat(cluster.stalenessMillis(SEGMENT)).isEqualTo(-1);
+        groups.follows(SEGMENT, 1, "n1", List.of(SELF, "n1"));
+        assertThat(cluster.stalenessMillis(SEGMENT)).isZero();
+    }
+}

@@ -1,0 +1,274 @@
+package io.nexus.api.cluster.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.cluster.ClusterView.State;
+import io.nexus.api.cluster.placement.Sight.NodeSight;
+import io.nexus.statemachine.command.Command.AdvanceMove;
+import io.nexus.statemachine.command.Command.BeginMove;
+import io.nexus.statemachine.command.Command.MarkNode;
+import io.nexus.statemachine.command.Command.RosterCommand;
+import io.nexus.statemachine.model.ClusterChanges;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.SeatMove.Phase;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** One segment and the meta group; a, b and c have all seats, d is new. */
+final class NextMoveTest {
+    private static final Duration DELAY = Duration.ofMinutes(5);
+
+    private final WantedSeats wanted = new WantedSeats(new PlacementSettings(3, DELAY));
+    private final Map<String, NodeSight> nodes = new TreeMap<>();
+    private ClusterPlan plan = plan("a", "b", "c", "d");
+    private ClusterChanges changes = ClusterChanges.NONE;
+    private final Map<Integer, Set<String>> members = new HashMap<>();
+    private final Set<String> shutOut = new HashSet<>();
+
+    @BeforeEach
+    void everybodyIsThere() {
+        Set.of("a", "b", "c").forEach(node -> up(node, 0, 1));
+        up("d");
+        members.put(0, Set.of("a", "b", "c"));
+        members.put(1, Set.of("a", "b", "c"));
+    }
+
+    @Test
+    void leavingNode_isReplaced() {
+        changes = changes.with("a", NodeStanding.LEAVING);
+        assertThat(next()).contains(new BeginMove(1, 0, "a", "d"));
+    }
+
+    @Test
+    void leavingNode_waits_whileAnotherMemberIsMissing() {
+        changes = changes.with("a", NodeStanding.LEAVING);
+        silent("c", 1_000);
+        assertThat(next()).isEmpty();
+    }
+
+    @Test
+    void silentNode_isReplacedAfterTheDelay_andThatWaitsForNothing() {
+        silent("c", DELAY.toMillis());
+        assertThat(next()).isEmpty();
+        silent("c", DELAY.toMillis() + 1);
+        assertThat(next()).contains(new BeginMove(1, 0, "c", "d"));
+        assertThat(degraded().sentences()).singleElement().asString().contains("node c does not answer", "[0, 1]");
+    }
+
+    @Test
+    void silentNode_withoutASpare_keepsItsSeats() {
+        plan = plan("a", "b", "c");
+        nodes.remove("d");
+        silent("c", DELAY.toMillis() * 9);
+        assertThat(next()).isEmpty();
+        assertThat(degraded().sentences()).singleElement().asString().contains("no spare node");
+    }
+
+    @Test
+    void lostMajority_isToldAsWhatItIs_andHowToGoOn() {
+        silent("b", 1_000);
+        silent("c", 1_000);
+        members.clear();
+        assertThat(degraded().segments()).containsExactly(0, 1);
+        assertThat(degraded().sentences())
+                .singleElement()
+                .asString()
+                .contains("as far as this node sees", "[0, 1]", "no majority", "cut off", "b, c", "segment recover");
+    }
+
+    @Test
+    void lostMajority_doesNotCallARunningNodeDown() {
+        silent("b", 1_000);
+        silent("c", 1_000);
+        nodes.put("a", new NodeSight(State.UP, 0, Set.of(0, 1), Map.of()));
+        members.clear();
+        assertThat(degraded().sentences())
+                .singleElement()
+                .asString()
+                .contains("these are down: b, c.", "without a usable replica of some of them: a.");
+    }
+
+    @Test
+    void lostMajority_isTold_alsoWhereASeatIsOnItsWay() {
+        silent("b", 1_000);
+        silent("c", 1_000);
+        members.clear();
+        changes = changes.begin(1, "c", "d", Phase.SWITCH, 0);
+        assertThat(degraded().sentences()).singleElement().asString().contains("[0, 1]", "no majority");
+    }
+
+    @Test
+    void segmentWithALeader_hasItsMajority_whateverItsCopiesAreLike() {
+        silent("b", 1_000);
+        nodes.put("c", new NodeSight(State.UP, 0, Set.of(0, 1), Map.of(0, 5_000L)));
+        assertThat(degraded().segments()).containsExactly(0, 1);
+        assertThat(degraded().sentences())
+                .hasSize(2)
+                .anySatisfy(text -> assertThat(text).contains("node c is there but not ready", "[1]"))
+                .noneMatch(text -> text.contains("no majority"));
+    }
+
+    @Test
+    void segmentThatWentOnWithOneMember_isShort_untilSomebodyIsThereForTheOthers() {
+        plan = plan("a", "b", "c").reseated(1, seats -> List.of("a"));
+        silent("b", 1_000);
+        silent("c", 1_000);
+        nodes.remove("d");
+        assertThat(degraded().segments()).containsExactly(0, 1);
+        assertThat(degraded().sentences())
+                .anySatisfy(text ->
+                        assertThat(text).contains("segments [1]", "fewer members", "b, c", "nexus remove --dead"));
+        up("b", 0);
+        assertThat(degraded().sentences()).as("its turn comes").noneMatch(text -> text.contains("fewer members"));
+    }
+
+    @Test
+    void removedNode_isReplacedAtOnce() {
+        silent("c", 1);
+        changes = changes.with("c", NodeStanding.REMOVED);
+        assertThat(next()).contains(new BeginMove(1, 0, "c", "d"));
+    }
+
+    @Test
+    void newcomer_withLeftovers_orNotActive_orDrained_getsNothing() {
+        changes = changes.with("a", NodeStanding.LEAVING);
+        up("d", 0, 1);
+        assertThat(next().stream().toList())
+                .as("its old groups are not gone yet")
+                .filteredOn(BeginMove.class::isInstance)
+                .isEmpty();
+        up("d");
+        changes = changes.with("d", NodeStanding.JOINING);
+        assertThat(next().stream().toList())
+                .as("nor is its seat given up meanwhile")
+                .filteredOn(BeginMove.class::isInstance)
+                .isEmpty();
+        changes = changes.with("d", NodeStanding.DRAINING);
+        assertThat(next().stream().toList())
+                .filteredOn(BeginMove.class::isInstance)
+                .isEmpty();
+    }
+
+    @Test
+    void joiningNode_isActiveWhenItsCopiesAreLevel() {
+        changes = changes.with("d", NodeStanding.JOINING);
+        nodes.put("d", new NodeSight(State.UP, 0, Set.of(), Map.of(0, 5_000L)));
+        assertThat(progress()).isEmpty();
+        up("d");
+        assertThat(progress()).contains(new MarkNode("d", NodeStanding.JOINING, NodeStanding.ACTIVE));
+    }
+
+    @Test
+    void move_goesOnWithWhatIsSeen() {
+        changes = changes.begin(1, "a", "d", Phase.PREPARE, 0);
+        assertThat(progress()).isEmpty();
+        up("d", 1);
+        assertThat(progress()).contains(new AdvanceMove(1, Phase.PREPARE, false));
+        changes = changes.advanced(changes.moves().get(0).at(Phase.SWITCH));
+        plan = plan.reseated(1, seats -> List.of("d", "b", "c"));
+        assertThat(progress()).isEmpty();
+        members.put(1, Set.of("a", "b", "c", "d"));
+        assertThat(progress()).as("a change of members is under way").isEmpty();
+        members.put(1, Set.of("b", "c", "d"));
+        assertThat(progress()).contains(new AdvanceMove(1, Phase.SWITCH, false));
+        changes = changes.advanced(changes.moves().get(0).at(Phase.RETIRE));
+        assertThat(progress()).as("the old member runs").isEmpty();
+        up("a", 0);
+        assertThat(progress()).contains(new AdvanceMove(1, Phase.RETIRE, false));
+    }
+
+    @Test
+    void move_toANodeThatFellSilent_isGivenUp_untilTheGroupHasTakenItIn() {
+        changes = changes.begin(1, "a", "d", Phase.PREPARE, 0);
+        silent("d", 15_001);
+        assertThat(progress()).contains(new AdvanceMove(1, Phase.PREPARE, true));
+        changes = changes.advanced(changes.moves().get(0).at(Phase.SWITCH));
+        assertThat(progress()).isEmpty();
+        silent("d", DELAY.toMillis() + 1);
+        assertThat(progress()).contains(new AdvanceMove(1, Phase.SWITCH, true));
+        members.put(1, Set.of("b", "c", "d"));
+        assertThat(progress()).contains(new AdvanceMove(1, Phase.SWITCH, false));
+    }
+
+    @Test
+    void move_toANodeThatNoGroupGetsToTakeIn_orThatIsToLeave_isGivenUp() {
+        changes = changes.begin(1, "a", "d", Phase.SWITCH, 0);
+        plan = plan.reseated(1, seats -> List.of("d", "b", "c"));
+        up("d", 1);
+        assertThat(progress()).isEmpty();
+        changes = changes.with("d", NodeStanding.LEAVING);
+        assertThat(progress()).contains(new AdvanceMove(1, Phase.SWITCH, true));
+        changes = changes.with("d", NodeStanding.ACTIVE);
+        shutOut.add("d");
+        assertThat(progress()).contains(new AdvanceMove(1, Phase.SWITCH, true));
+        assertThat(degraded().sentences()).singleElement().asString().contains("node d answers", "Raft port, d:3");
+        members.put(1, Set.of("d", "b", "c"));
+        assertThat(progress()).as("it is in").contains(new AdvanceMove(1, Phase.SWITCH, false));
+    }
+
+    @Test
+    void segmentWithoutALeader_takesNoTurnOfThoseThatCanBeRepaired() {
+        silent("c", DELAY.toMillis() + 1);
+        members.remove(0);
+        assertThat(next()).contains(new BeginMove(1, 1, "c", "d"));
+    }
+
+    @Test
+    void departingNode_isOffTheRoster_whenNothingIsLeft() {
+        changes = changes.with("d", NodeStanding.LEAVING);
+        up("d", 1);
+        assertThat(progress()).as("its group still runs").isEmpty();
+        up("d");
+        members.remove(1);
+        assertThat(progress()).as("no leader says who the members are").isEmpty();
+        members.put(1, Set.of("a", "b", "c"));
+        assertThat(progress()).contains(new MarkNode("d", NodeStanding.LEAVING, null));
+    }
+
+    private Optional<RosterCommand> next() {
+        return new NextMove(wanted).choose(sight());
+    }
+
+    private Optional<RosterCommand> progress() {
+        return new Progress(wanted).next(sight());
+    }
+
+    private Degraded degraded() {
+        return Degraded.of(sight(), wanted);
+    }
+
+    private Sight sight() {
+        return new Sight(plan, changes, nodes, members, shutOut);
+    }
+
+    private void up(String node, int... hosted) {
+        Set<Integer> groups = new HashSet<>();
+        for (int segment : hosted) {
+            groups.add(segment);
+        }
+        nodes.put(node, new NodeSight(State.UP, 0, groups, Map.of(0, 5_000L, 1, 5_000L)));
+    }
+
+    private void silent(String node, long millis) {
+        NodeSight seen = nodes.get(node);
+        nodes.put(node, new NodeSight(State.DOWN, millis, seen.hosted(), seen.copies()));
+    }
+
+    private static ClusterPlan plan(String... names) {
+        List<NodeEntry> entries = Stream.of(names)
+                .map(name -> new NodeEntry(name, name, name + ":2", name + ":3", name + ":0", name + ":1"))
+                .toList();
+        return new ClusterPlan(1, "x", entries, 1, 7, 1, 150, List.of(List.of("a", "b", "c"), List.of("a", "b", "c")));
+    }
+}

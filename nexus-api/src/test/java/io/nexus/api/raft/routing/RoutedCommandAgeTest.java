@@ -1,0 +1,70 @@
+package io.nexus.api.raft.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.Refusal;
+import io.nexus.api.raft.SubmitFailure;
+import io.nexus.api.raft.batch.Attempt;
+import io.nexus.statemachine.codec.CommandCodec;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand.Retry;
+import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Identity;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** The router's own retries state their age once an attempt may have been applied. */
+final class RoutedCommandAgeTest implements RoutedCommand.Listener {
+    private static final Command RELEASE = new Command.Release(1, Identity.of("s"), null);
+
+    private RoutedCommand routed(Command command) {
+        long answerBy = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+        return new RoutedCommand(1, new Envelope(7, command), CommandCodec.encode(command), answerBy, this);
+    }
+
+    private Attempt secondAttempt(Command command, SubmitFailure failure, int level) {
+        RoutedCommand routed = routed(command);
+        Attempt first = routed.attempt("a", true, () -> level);
+        assertThat(first.envelope().command()).isSameAs(command);
+        first.refused(Refusal.of(failure));
+        return routed.attempt("a", true, () -> level);
+    }
+
+    @Test
+    void retryAfterAnUnknownOutcome_statesAnAgeThatCoversItsDeadline() {
+        Attempt retry = secondAttempt(RELEASE, SubmitFailure.UNKNOWN, FeatureLevel.LEVEL_1);
+
+        Retry sent = (Retry) CommandCodec.decode(ByteBuffer.wrap(retry.encoded()));
+        assertThat(retry.envelope()).isEqualTo(new Envelope(7, new Retry(RELEASE, sent.ageMillis())));
+        assertThat(TimeUnit.NANOSECONDS.toMillis(retry.deadlineNanos() - retry.sinceNanos()))
+                .isLessThanOrEqualTo(Math.min(2_000, sent.ageMillis()));
+    }
+
+    @Test
+    void retry_atLevel0_orAfterACertainFailure_isUnchanged() {
+        assertThat(secondAttempt(RELEASE, SubmitFailure.UNKNOWN, FeatureLevel.BASE)
+                        .envelope()
+                        .command())
+                .isSameAs(RELEASE);
+        assertThat(secondAttempt(RELEASE, SubmitFailure.NOT_LEADER, FeatureLevel.LEVEL_1)
+                        .envelope()
+                        .command())
+                .isSameAs(RELEASE);
+    }
+
+    @Test
+    void ageOfTheCaller_growsByTheTimeInTheRouter() {
+        Attempt first = routed(new Retry(RELEASE, 50_000)).attempt("a", true, () -> FeatureLevel.LEVEL_1);
+
+        assertThat(((Retry) first.envelope().command()).ageMillis()).isGreaterThanOrEqualTo(52_000);
+    }
+
+    @Override
+    public void decided(RoutedCommand command, Decided decided) {}
+
+    @Override
+    public void refused(RoutedCommand command, Refusal refusal) {}
+}

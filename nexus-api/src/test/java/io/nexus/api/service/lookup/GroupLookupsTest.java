@@ -1,0 +1,191 @@
+package io.nexus.api.service.lookup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.raft.Decided;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.TestLog;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.lookup.Lookups.Answer;
+import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.crdt.Step;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A group of two pools, each in a segment of its own. */
+final class GroupLookupsTest extends LookupFixture {
+    private static final PoolEntry SECOND = TestLog.pool("second", "100.65.0.0/24", 3, 2);
+    private static final GroupEntry GROUP =
+            new GroupEntry("g", "default", Family.IPV4, List.of("v4", "second"), 1, 1, 0);
+
+    private final List<Command> written = Collections.synchronizedList(new ArrayList<>());
+    private final CommandIds ids = new CommandIds();
+    private final PoolFinder pools = new PoolFinder(c.directory, this::write, ids, System::nanoTime);
+    private final GroupFinder groups =
+            new GroupFinder(c.directory.further(), pools, this::write, ids, System::nanoTime);
+    private final GroupLookups lookups = new GroupLookups(c.lookups, groups);
+
+    @BeforeEach
+    void openSecond() {
+        lab.owners.put(0, "a");
+        c.copy(two.open(SECOND));
+        c.copy(meta.enter(SECOND));
+        c.copy(meta.enter(GROUP));
+    }
+
+    private CompletableFuture<Decided> write(int segment, long commandId, Command command, long deadlineNanos) {
+        written.add(command);
+        return CompletableFuture.failedFuture(
+                Problem.of(Reason.NO_SUCH_ALLOCATION, "it is gone by now").exception());
+    }
+
+    private Answer find(String subscriber, Demand demand) {
+        return join(lookups.bySubscriber(subscriber, "g", demand, soon()));
+    }
+
+    private int ownersAsked() {
+        return a.asked + b.asked + c.asked;
+    }
+
+    @Test
+    void whatIsAtHand_isAnswered_withoutAskingForTheOtherPools() {
+        c.copy(two.allocate(V6, "alice"));
+        c.copy(one.allocate(V4, "alice"));
+        assertThat(find("alice", Demand.LOCAL).allocations())
+                .extracting(Allocation::poolId)
+                .containsExactly("v4");
+        assertThat(ownersAsked()).isZero();
+    }
+
+    @Test
+    void whatIsNotHere_isAskedOfTheOwners() {
+        two.allocate(SECOND, "bob");
+        c.copy(one.allocate(V4, "carol"));
+        assertThat(find("bob", Demand.LOCAL).allocations())
+                .extracting(Allocation::poolId)
+                .containsExactly("second");
+        assertThat(find("nobody", Demand.LOCAL).allocations()).isEmpty();
+        int before = ownersAsked();
+        assertThat(find("carol", new Demand(null, 0, true)).allocations()).hasSize(1);
+        assertThat(ownersAsked()).isGreaterThan(before);
+    }
+
+    /* --------------- node c has an old list of the pools --------------- */
+
+    /** Another group, which has the second pool since a moment ago. */
+    private Step grown() {
+        GroupEntry young = new GroupEntry("young", "default", Family.IPV4, List.of("v4"), 2, 1, 0);
+        c.copy(meta.enter(young));
+        return meta.enter(young.with(List.of("v4", "second")));
+    }
+
+    private CompletableFuture<Answer> inYoung(String subscriber, Demand demand, long deadlineNanos) {
+        return lookups.bySubscriber(subscriber, "young", demand, deadlineNanos);
+    }
+
+    private static List<String> poolsOf(CompletableFuture<Answer> answer) {
+        return join(answer).allocations().stream().map(Allocation::poolId).toList();
+    }
+
+    @Test
+    void poolThatCameToTheGroup_isAskedToo_beforeItIsSaidThatThereIsNothing() {
+        Step grown = grown();
+        two.allocate(SECOND, "jane");
+        var jane = inYoung("jane", Demand.LOCAL, soon());
+        var nobody = inYoung("nobody", Demand.LOCAL, soon());
+        c.copy(grown);
+        assertThat(poolsOf(jane)).containsExactly("second");
+        assertThat(poolsOf(nobody)).isEmpty();
+    }
+
+    @Test
+    void groupThatThisNodeHasNotHeardOf_isFound() {
+        Step entered = meta.enter(new GroupEntry("young", "default", Family.IPV4, List.of("second"), 2, 2, 0));
+        two.allocate(SECOND, "jane");
+        var jane = inYoung("jane", Demand.LOCAL, soon());
+        c.copy(entered);
+        assertThat(poolsOf(jane)).containsExactly("second");
+    }
+
+    @Test
+    void withoutTheCataloguesWord_nothingIsNotSaid_exceptOfAPool() {
+        grown();
+        two.allocate(SECOND, "jane");
+        assertProblem(inYoung("jane", Demand.LOCAL, inHalfASecond()), Reason.STALE_READ);
+        lab.owners.remove(0);
+        assertProblem(inYoung("jane", Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
+        assertProblem(
+                lookups.bySubscriber("jane", "unheard-of", Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
+        assertThat(poolsOf(lookups.bySubscriber("jane", "v4", Demand.LOCAL, soon())))
+                .isEmpty();
+    }
+
+    @Test
+    void idOfNothing_hasNothing() {
+        c.copy(one.allocate(V4, "jane"));
+        assertThat(poolsOf(lookups.bySubscriber("jane", "no-such", Demand.LOCAL, soon())))
+                .isEmpty();
+    }
+
+    @Test
+    void write_isNotPassedOver_whereItsPoolCameToTheGroup() {
+        Step grown = grown();
+        c.copy(one.allocate(V4, "jane"));
+        one.release(V4, "jane");
+        Demand written = new Demand(two.allocate(SECOND, "jane").after().token(), 0, false);
+        assertProblem(inYoung("jane", written, inHalfASecond()), Reason.STALE_READ);
+        var jane = inYoung("jane", written, soon());
+        c.copy(grown);
+        assertThat(poolsOf(jane)).contains("second");
+    }
+
+    @Test
+    void everything_isReleasedAndRenewed_alsoInAPoolThatCameToTheGroup() {
+        AllocationService allocations = new AllocationService(new AllocationService.Ports(
+                pools,
+                groups,
+                new GroupReader(c.store, c.directory, c.threads),
+                this::write,
+                ids,
+                c.lookups,
+                new Meters(MetricNames.base())));
+        Step grown = grown();
+        c.copy(one.allocate(V4, "jane"));
+        two.allocate(SECOND, "jane");
+        two.allocate(SECOND, "john");
+        var released = allocations.releaseAll("jane", "young", soon());
+        var renewed = allocations.renewAll("john", "young", 60, soon());
+        c.copy(grown);
+        join(released);
+        join(renewed);
+        assertThat(written)
+                .map(DedupCommand::unwrap)
+                .extracting(command -> command instanceof Command.Release release
+                        ? "release in " + release.instance()
+                        : "renew in " + ((Command.Renew) command).instance())
+                .containsExactlyInAnyOrder("release in 1", "release in 3", "renew in 3");
+    }
+
+    @Test
+    void whatWasFound_isTheOwnersAnswer_alsoWithoutTheCataloguesWord() {
+        one.allocate(V4, "jane");
+        lab.owners.remove(0);
+        assertThat(find("jane", new Demand(null, 0, true)).allocations()).hasSize(1);
+    }
+}

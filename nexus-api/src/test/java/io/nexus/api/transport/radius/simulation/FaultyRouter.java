@@ -1,0 +1,76 @@
+package io.nexus.api.transport.radius.simulation;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.local.LocalRouter;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.Decided;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.Reason;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** One node's connection to the Raft leaders. Commands take time, so the commands of concurrent packets interleave. */
+final class FaultyRouter implements CommandRouter {
+    private final Run run;
+    private final EventLoop loop;
+    private final LocalRouter leaders;
+
+    FaultyRouter(Run run, LocalRouter leaders) {
+        this.run = run;
+        this.loop = run.loop();
+        this.leaders = leaders;
+    }
+
+    @Override
+    public int featureLevel() {
+        return leaders.featureLevel();
+    }
+
+    @Override
+    public CompletableFuture<Decided> submit(int segment, long commandId, Command command, long deadlineNanos) {
+        CompletableFuture<Decided> answer = new CompletableFuture<>();
+        Supplier<Decided> apply =
+                () -> leaders.submit(segment, commandId, command, deadlineNanos).join();
+        Runnable applyOnly = () -> {
+            Decided unused = apply.get();
+        };
+        Runnable applyAndAnswer = () -> {
+            Decided decided = apply.get();
+            loop.after(latency(), () -> answer.complete(decided));
+        };
+        Packet packet = loop.cause();
+        double rate = packet == null || packet.reliable() ? 0 : run.faults().commandFailure() / 3;
+        if (run.injects(rate, packet, Scenario.COMMAND_FAILED)) {
+            log(command, "fails");
+            fail(answer, Reason.NO_LEADER);
+        } else if (run.injects(rate, packet, Scenario.COMMAND_UNANSWERED)) {
+            log(command, "is applied without an answer");
+            loop.after(latency(), applyOnly);
+            fail(answer, Reason.OUTCOME_UNKNOWN);
+        } else if (run.injects(rate, packet, Scenario.COMMAND_REPLAYED)) {
+            log(command, "is applied twice");
+            loop.after(latency(), () -> {
+                applyOnly.run();
+                loop.after(loop.between(1, Faults.COMMAND_DELAY_MILLIS_MAX), applyAndAnswer);
+            });
+        } else {
+            loop.after(latency(), applyAndAnswer);
+        }
+        return answer;
+    }
+
+    private int latency() {
+        return loop.between(1, loop.chance(run.faults().commandFailure()) ? Faults.COMMAND_DELAY_MILLIS_MAX : 10);
+    }
+
+    private void fail(CompletableFuture<Decided> answer, Reason reason) {
+        loop.after(
+                latency(),
+                () -> answer.completeExceptionally(
+                        Problem.of(reason, "injected fault").exception()));
+    }
+
+    private void log(Command command, String fault) {
+        run.trace().log(loop.cause().line(), () -> "  " + command.getClass().getSimpleName() + " " + fault);
+    }
+}

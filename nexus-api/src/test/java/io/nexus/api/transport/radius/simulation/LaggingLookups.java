@@ -1,0 +1,98 @@
+package io.nexus.api.transport.radius.simulation;
+
+import io.nexus.api.service.history.UnitReader;
+import io.nexus.api.service.lookup.Lookups;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The lookups of a node whose replica lags. Like the real ones, they answer from the replica, and ask the leaders if the
+ * caller demands freshness or the replica has no match.
+ */
+final class LaggingLookups implements Lookups {
+    private final Run run;
+    private final Lookups replica;
+    private final Lookups leaders;
+
+    LaggingLookups(Run run, Lookups replica, Lookups leaders) {
+        this.run = run;
+        this.replica = replica;
+        this.leaders = leaders;
+    }
+
+    private CompletableFuture<Answer> look(Demand demand, Function<Lookups, CompletableFuture<Answer>> lookup) {
+        if (demand.equals(Demand.LOCAL)) {
+            CompletableFuture<Answer> local = lookup.apply(replica);
+            if (!local.join().allocations().isEmpty()) {
+                return local;
+            }
+        }
+        EventLoop loop = run.loop();
+        Executor network = task -> loop.after(loop.between(1, 10), task);
+        return CompletableFuture.supplyAsync(() -> lookup.apply(leaders).join(), network)
+                .thenApplyAsync(answer -> answer, network);
+    }
+
+    @Override
+    public CompletableFuture<Answer> bySubscriber(String subscriber, String poolId, Demand demand, long deadline) {
+        return look(demand, from -> from.bySubscriber(subscriber, poolId, demand, deadline));
+    }
+
+    @Override
+    public CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadline) {
+        return look(demand, from -> from.byAddress(space, address, demand, deadline));
+    }
+
+    @Override
+    public Optional<Answer> atHand(String subscriber, List<String> poolIds) {
+        return replica.atHand(subscriber, poolIds);
+    }
+
+    @Override
+    public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
+        return replica.spellingInUse(subscriber, poolIds);
+    }
+
+    @Override
+    public CompletableFuture<Answer> known(String subscriber) {
+        return replica.known(subscriber);
+    }
+
+    @Override
+    public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadline) {
+        return leaders.past(question, demand, deadline);
+    }
+
+    @Override
+    public CompletableFuture<Map<Integer, Long>> level(Demand demand, Supplier<Set<Integer>> segments, long deadline) {
+        throw new UnsupportedOperationException("the simulated replica cannot catch up on demand");
+    }
+
+    @Override
+    public CompletableFuture<Explanation> explain(String space, Prefix address, long deadline) {
+        return leaders.explain(space, address, deadline);
+    }
+
+    @Override
+    public CompletableFuture<Explanation> explain(String subscriber, long deadline) {
+        return leaders.explain(subscriber, deadline);
+    }
+
+    @Override
+    public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool) {
+        return leaders.reservations(pool);
+    }
+
+    @Override
+    public void together(Runnable lookups) {
+        lookups.run();
+    }
+}

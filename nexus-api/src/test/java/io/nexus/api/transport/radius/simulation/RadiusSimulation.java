@@ -1,0 +1,179 @@
+package io.nexus.api.transport.radius.simulation;
+
+import io.nexus.statemachine.model.FeatureLevel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One seeded run: up to three BNGs and nine lines send 12 minutes of RADIUS traffic to three nodes, and {@link Invariants}
+ * checks every lease and answer. The BNGs follow RFC 2865, 2866 and 2869 in the dialects of {@link BngProfile}.
+ *
+ * <p>Bounds of the fault model:
+ *
+ * <ul>
+ *   <li>Of two consecutive Start and Interim-Update reports of a session, at least one is processed. A lease lasts three
+ *       intervals, so it cannot outlast a second loss and a delay. Every other packet and every answer may be lost.
+ *   <li>A packet or an answer is in the network for up to 8 s and may arrive twice. A BNG transmits a request up to four
+ *       times, 5 s apart, and may buffer a Stop for up to 400 s.
+ *   <li>A Raft command takes up to 1.5 s each way. It may fail, be applied twice, or be applied after its caller gave up.
+ *       A replica lags up to 3 s. The pools and the ISP do not change during a run, and all clocks agree.
+ *   <li>A reboot takes at least 40 s, so no packet from before it arrives after it.
+ *   <li>A report carries the login's User-Name, its Class, or one of its pool addresses.
+ * </ul>
+ *
+ * <p>The runs exclude these situations, which no server can decide from the packets:
+ *
+ * <ul>
+ *   <li>A per-family or per-link session stops before the server has received any report of a sibling that goes on. That
+ *       Stop looks like the Stop of the only session. A service session names its parent, so it may stop at any time.
+ *   <li>Two service sessions that only Acct-Multi-Session-Id relates run at once before their parent has reported, and
+ *       the login had no session id. They look like the links of a bundle.
+ *   <li>A connection had several sessions, the first report of one arrives after the line's next login, and no session
+ *       id, Class or service attribute ties it to its own login. It looks like the first report of the new login.
+ *   <li>Two lines have the same user name and MAC address, and no port id at one BNG or circuit id tells them apart. They
+ *       look like one device that redials, or that fails over to another BNG.
+ *   <li>Two BNGs agree in all the identifying attributes that one of them sends.
+ *   <li>A login overtakes an Accounting-On that does not tell when the BNG restarted. Acct-Delay-Time omits the time in
+ *       the network, so the network delays an Accounting-On only if it has an Event-Timestamp.
+ *   <li>Two lines have the same static address outside all pools.
+ * </ul>
+ *
+ * <p>The invariants that do not concern duplicate addresses have exceptions:
+ *
+ * <ul>
+ *   <li>A redial may get another address if nothing in its Access-Request identifies the line, or if a late report
+ *       of another line has named its address. After a Stop, it may also
+ *       get another one if its user name is shared, a fault hit the line, or the release has not reached every replica.
+ *   <li>A line's leases may outlast its last Stop for two lease times after a doubt: a fault hit the line, a Stop was
+ *       missing or overtook a report, a further link logged in, or the first session named only IPv6 or may
+ *       have reused an id. They may outlast
+ *       an Accounting-On that is identical to an earlier one.
+ *   <li>A partial login may pass the second-line policy if a fault kept it from a pool.
+ * </ul>
+ */
+final class RadiusSimulation {
+    private static final int TRAFFIC_MILLIS = 720_000;
+    /** Longer than a BNG buffers and retransmits a Stop. */
+    private static final int WIND_DOWN_MILLIS = 500_000;
+
+    private final Run run;
+    private final EventLoop loop;
+    private final Isp isp;
+    private final Invariants invariants;
+    private final List<Bng> bngs = new ArrayList<>();
+    private final List<AccessLine> lines = new ArrayList<>();
+    private boolean sharedIdentifier;
+
+    /** @param setup the faults, the ISP and the BNGs of the run */
+    record Result(String setup, List<Violation> violations, Set<Scenario> scenarios) {}
+
+    private RadiusSimulation(long seed, int featureLevel, Function<EventLoop, Faults> faults) {
+        loop = new EventLoop(seed);
+        isp = Isp.random(loop, featureLevel >= FeatureLevel.LEVEL_1);
+        run = new Run(loop, new Trace(loop), faults.apply(loop), isp);
+        invariants = new Invariants(run);
+    }
+
+    static Result run(long seed, int featureLevel, Function<EventLoop, Faults> faults) {
+        RadiusSimulation simulation = new RadiusSimulation(seed, featureLevel, faults);
+        try (SimulatedCluster cluster = new SimulatedCluster(simulation.run, featureLevel)) {
+            return simulation.drive(cluster);
+        } catch (RuntimeException e) {
+            throw new AssertionError("seed " + seed + " failed", e);
+        }
+    }
+
+    private Result drive(SimulatedCluster cluster) {
+        isp.provision(run, cluster);
+        cluster.listen(invariants);
+        addBngs(new RadiusServer(run, cluster, invariants));
+        addLines();
+        lines.forEach(AccessLine::dialLater);
+        for (int reboots = loop.between(0, 3); reboots > 0; reboots--) {
+            loop.after(loop.between(0, TRAFFIC_MILLIS), () -> reboot(loop.oneOf(bngs)));
+        }
+        cluster.run(TRAFFIC_MILLIS);
+        lines.forEach(AccessLine::retire);
+        cluster.run(Bng.DRAIN_MILLIS);
+        lines.forEach(line -> line.hangUp(loop.chance(0.7)));
+        cluster.run(WIND_DOWN_MILLIS + isp.longestLeaseMillis());
+        invariants.finished();
+        String setup = Stream.concat(Stream.of(run.faults(), isp), bngs.stream())
+                .map(Object::toString)
+                .collect(Collectors.joining("\n"));
+        return new Result(setup, run.trace().violations(), run.trace().scenarios());
+    }
+
+    /** The BNGs may share a factory NAS-Identifier or a default NAS-IP-Address, but not both. */
+    private void addBngs(RadiusServer server) {
+        sharedIdentifier = loop.chance(0.3);
+        boolean sharedAddress = !sharedIdentifier && loop.chance(0.15);
+        boolean proxied = loop.chance(0.5);
+        BngProfile common = BngProfile.random(loop);
+        for (int number = loop.between(1, 3); number > 0; number--) {
+            Map<String, String> name = Map.of("NAS-Identifier", sharedIdentifier ? "MikroTik" : "bng" + number);
+            Map<String, String> address =
+                    Map.of("NAS-IP-Address", sharedAddress ? "127.0.0.1" : "198.51.100." + number);
+            Map<String, String> both = new TreeMap<>(name);
+            both.putAll(address);
+            Map<String, String> unique = sharedIdentifier || (!sharedAddress && loop.chance(0.5)) ? address : name;
+            String source = "203.0.113." + (proxied ? 99 : number);
+            Bng.Identity identity = loop.oneOf(List.of(
+                    new Bng.Identity(both, both, source),
+                    new Bng.Identity(both, unique, source),
+                    new Bng.Identity(unique, unique, source)));
+            bngs.add(new Bng(run, server, loop.chance(0.5) ? common : BngProfile.random(loop), identity));
+        }
+    }
+
+    private void addLines() {
+        double sharing = loop.oneOf(List.of(0.0, 0.4, 1.0));
+        // Port ids tell cloned MAC addresses apart within one BNG, and circuit ids across BNGs.
+        List<Bng> identifying = loop.chance(0.5)
+                ? bngs.stream()
+                        .filter(bng -> bng.profile.identifiesLines())
+                        .limit(1)
+                        .toList()
+                : bngs.stream().filter(bng -> bng.profile.circuitId()).toList();
+        for (int number = loop.between(4, 9); number > 0; number--) {
+            boolean shared = loop.chance(sharing);
+            boolean cloned = shared && !identifying.isEmpty() && loop.chance(0.3);
+            String user = shared ? AccessLine.SHARED_USER : "user" + number;
+            String staticAddress = null;
+            if (!isp.releasedConfiguration() && loop.chance(0.15)) {
+                staticAddress = shared || loop.chance(0.5) ? Isp.STATIC_IN_POOL : Isp.STATIC_OUTSIDE_POOLS + number;
+            }
+            AccessLine.Subscriber subscriber =
+                    new AccessLine.Subscriber(number, user, cloned ? 0 : number, staticAddress);
+            lines.add(new AccessLine(run, invariants, cloned ? identifying : bngs, subscriber));
+        }
+    }
+
+    private void reboot(Bng bng) {
+        if (!bng.admitsLogins()) {
+            return;
+        }
+        run.trace().reached(Scenario.REBOOT);
+        if (sharedIdentifier && bngs.size() > 1 && bng.profile.accountingOn()) {
+            run.trace().reached(Scenario.REBOOT_WITH_SHARED_IDENTIFIER);
+        }
+        long failedMillis = loop.now();
+        List<AccessLine> attached =
+                lines.stream().filter(line -> line.bng().equals(bng)).toList();
+        List<AccessLine> undisturbed = attached.stream()
+                .filter(line -> line.connection() != null && invariants.isUndisturbed(line))
+                .toList();
+        attached.forEach(line -> line.hangUp(false));
+        // An Accounting-On ends the sessions as their Stops would.
+        attached.stream().filter(line -> bng.profile.accountingOn()).forEach(invariants::stopped);
+        bng.reboot(() -> undisturbed.stream()
+                .filter(line -> line.lastRequestMillis() <= failedMillis)
+                .forEach(invariants::rebooted));
+    }
+}

@@ -1,0 +1,104 @@
+package io.nexus.api.transport.radius.simulation;
+
+import io.nexus.api.cluster.SteadyCluster;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.local.LocalDirectory;
+import io.nexus.api.local.LocalRouter;
+import io.nexus.api.local.ScanningLookups;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.GroupView;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.api.service.lookup.GroupReader;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.pool.CatalogueServices;
+import io.nexus.api.service.pool.GroupService;
+import io.nexus.api.service.pool.IspService;
+import io.nexus.api.service.pool.LonePools;
+import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.record.RecordService;
+import io.nexus.crdt.Step;
+import io.nexus.statemachine.storage.InMemoryNodeStore;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** One Nexus node: its own instances of the real services, over its own replica of the leaders' rows. */
+final class SimulatedNode {
+    final AllocationService allocations;
+    final LookupService lookups;
+    final PoolService pools;
+    final CatalogueServices catalogue;
+    final GatewayService gateways;
+    final RecordService records;
+
+    private final Run run;
+    private final InMemoryNodeStore replica = SimulatedCluster.emptyStore();
+    private final StorePoolDirectory directory = new StorePoolDirectory(replica, LocalCluster.SEGMENTS);
+    private final Map<Integer, Queue<Step>> unapplied = new HashMap<>();
+
+    SimulatedNode(Run run, LocalRouter leaders, LocalDirectory allPools, Lookups atLeaders, RecordService records) {
+        this.run = run;
+        this.records = records;
+        CommandRouter router = new FaultyRouter(run, leaders);
+        Meters meters = new Meters(MetricNames.base());
+        directory.start();
+        Lookups lagging = new LaggingLookups(
+                run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders);
+        LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
+        SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
+        CommandIds ids = new CommandIds();
+        PoolFinder finder = new PoolFinder(directory, router, ids, nanoClock);
+        GroupFinder groups = new GroupFinder(directory.further(), finder, router, ids, nanoClock);
+        CopyAges ages = new CopyAges(replica, view, new RemoteLeaders(), lagging);
+        allocations = new AllocationService(new AllocationService.Ports(
+                finder, groups, new GroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
+        lookups = new LookupService(lagging, groups, directory, LocalCluster.NODE);
+        pools = new PoolService(directory, finder, router, ids, ages, new LonePools(view, 3), lagging);
+        catalogue = new CatalogueServices(
+                new GroupService(directory.further(), directory, ages, groups, router, ids),
+                new IspService(directory.further(), ages, router, ids),
+                ages);
+        gateways = new GatewayService(directory, groups, finder, router, ids);
+    }
+
+    boolean isBehind() {
+        return unapplied.values().stream().anyMatch(steps -> !steps.isEmpty());
+    }
+
+    /** Applies a leader's step to the replica after the run's lag. The steps of one segment stay in order. */
+    void replicate(Step step) {
+        Queue<Step> steps = unapplied.computeIfAbsent(step.stream(), segment -> new ArrayDeque<>());
+        steps.add(step);
+        run.loop().after(run.loop().between(0, run.faults().lagMillisMax()), () -> {
+            Step next = steps.remove();
+            replica.segment(next.stream()).commitStep(next);
+            directory.onStep(next);
+        });
+    }
+
+    private static final class RemoteLeaders implements GroupView {
+        @Override
+        public GroupState group(int segment) {
+            return new GroupState(
+                    segment, true, false, 1, LocalCluster.NODE, List.of(LocalCluster.NODE), Condition.LIVE);
+        }
+
+        @Override
+        public String owner(int segment) {
+            return LocalCluster.NODE;
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.nexus.cli.command.allocation;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.ListAllocationsRequest;
+import io.nexus.api.v1.ListAllocationsResponse;
+import io.nexus.cli.command.option.ClusterOptions;
+import io.nexus.cli.command.option.FreshnessOptions;
+import io.nexus.cli.command.option.NodeNames;
+import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.Table;
+import io.nexus.cli.transfer.AllocationPages;
+import io.nexus.cli.transfer.Export;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+@Command(
+        name = "allocations",
+        description = {
+            "List allocations by pool, gateway or circuit, or those that end soon. Any node answers, from its own store.",
+            "Read page by page: what is there from the first page to the last is listed exactly once."
+        })
+public final class AllocationsCommand implements Callable<Integer> {
+    /** How the list is shown. */
+    enum Format {
+        table,
+        json,
+        csv
+    }
+
+    /** A table is aligned, so it is kept until it is printed. */
+    private static final int TABLE_ROWS = 1_000;
+
+    @Mixin
+    ClusterOptions cluster = new ClusterOptions();
+
+    @Option(
+            names = {"-p", "--pool"},
+            paramLabel = "POOL",
+            description = "only of this pool")
+    String pool = "";
+
+    @Option(names = "--gateway", paramLabel = "GATEWAY", description = "only through this gateway")
+    String gateway = "";
+
+    @Option(names = "--circuit", paramLabel = "CIRCUIT", description = "only on this circuit")
+    String circuit = "";
+
+    @Option(
+            names = "--expiring",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            description = "only what ends within this time unless it is renewed: 90s, 30m, 12h, 7d")
+    long expiringSeconds;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "at most so many. Default: 1000 for a table, else all")
+    long limit;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            defaultValue = "table",
+            description = "table for people, json (an object a line) or csv for scripts. Default: ${DEFAULT-VALUE}")
+    Format output = Format.table;
+
+    @Mixin
+    FreshnessOptions freshness = new FreshnessOptions();
+
+    static final class Seconds implements ITypeConverter<Long> {
+        private static final Pattern TEXT = Pattern.compile("([0-9]{1,9})([smhd]?)");
+
+        @Override
+        public Long convert(String value) {
+            Matcher matcher = TEXT.matcher(value);
+            if (!matcher.matches()) {
+                throw new TypeConversionException("'" + value + "' is not a time like 90s, 30m, 12h or 7d");
+            }
+            long unit = switch (matcher.group(2)) {
+                case "m" -> 60;
+                case "h" -> 3_600;
+                case "d" -> 86_400;
+                default -> 1;
+            };
+            return Long.parseLong(matcher.group(1)) * unit;
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        ListAllocationsRequest filter = ListAllocationsRequest.newBuilder()
+                .setPoolId(pool)
+                .setGatewayId(gateway)
+                .setCircuitId(circuit)
+                .setExpiringWithinSeconds(expiringSeconds)
+                .setConsistency(freshness.consistency())
+                .build();
+        try (NexusClient client = cluster.client()) {
+            AllocationPages pages = new AllocationPages(client);
+            switch (output) {
+                case table -> table(client, pages, filter);
+                case json -> pages.each(filter, limit, row -> cluster.out().println(ProtoJson.line(row)));
+                case csv -> {
+                    Export export = new Export(cluster.out(), Export.Format.csv);
+                    export.head(Export.Kind.ALLOCATION);
+                    pages.each(filter, limit, export::allocation);
+                }
+            }
+        }
+        cluster.flush();
+        return 0;
+    }
+
+    private void table(NexusClient client, AllocationPages pages, ListAllocationsRequest filter) {
+        long max = limit == 0 ? TABLE_ROWS : limit;
+        Table table = new Table("ADDRESS", "SUBSCRIBER", "POOL", "TYPE", "GATEWAY", "CIRCUIT", "EXPIRES");
+        int[] rows = {0};
+        ListAllocationsResponse last = pages.each(filter, max, row -> {
+            rows[0]++;
+            add(table, row);
+        });
+        cluster.show(table);
+        cluster.print(Texts.freshness(NodeNames.ask(client).of(last.getAnsweredBy()), last.getAsOfList()));
+        if (rows[0] == max && !last.getNextPageToken().isEmpty()) {
+            cluster.print("these are the first " + max + ": more with --limit, all with --output csv");
+        }
+    }
+
+    private static void add(Table table, Allocation row) {
+        table.row(
+                Texts.prefix(row),
+                row.getSubscriberId(),
+                row.getPoolId(),
+                Texts.type(row),
+                row.getGatewayId().isEmpty() ? "-" : row.getGatewayId(),
+                row.getCircuitId().isEmpty() ? "-" : row.getCircuitId(),
+                row.getExpiresAt() == 0 ? "never" : Texts.time(row.getExpiresAt()));
+    }
+}

@@ -1,0 +1,80 @@
+package io.nexus.cli.command.cluster;
+
+import io.nexus.api.v1.HashringResponse;
+import io.nexus.api.v1.NodeStatus;
+import io.nexus.api.v1.RingSegment;
+import io.nexus.api.v1.StatusResponse;
+import io.nexus.cli.command.option.NodeNames;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.output.RingPicture;
+import io.nexus.cli.output.Table;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(name = "ring", description = "The hashring: segments, their members and owners, and the pools on them.")
+public final class RingCommand implements Callable<Integer> {
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Override
+    public Integer call() {
+        HashringResponse ring = server.call(client -> client.hashring());
+        if (server.json()) {
+            server.show(ring);
+            return 0;
+        }
+        StatusResponse status = server.call(client -> client.status());
+        NodeNames names = NodeNames.of(status);
+        server.print("ring version " + ring.getVersion() + ", " + ring.getSegmentCount() + " segments, "
+                + ring.getVirtualNodes() + " virtual nodes per node; clockwise from the top, with the owner's letter");
+        Map<String, String> letters = letters(status);
+        RingPicture.draw(ring.getSegmentsList().stream()
+                        .filter(segment -> !isLone(ring, segment))
+                        .map(segment -> segment.getSegment() + letters.getOrDefault(segment.getOwner(), "?"))
+                        .toList())
+                .forEach(server::print);
+        Table nodes = new Table("", "NODE", "LEADS", "SEATS", "POOLS");
+        for (NodeStatus node : status.getNodesList()) {
+            nodes.row(
+                    letters.getOrDefault(node.getNodeId(), "?"),
+                    node.getName(),
+                    count(ring, segment -> segment.getOwner().equals(node.getNodeId()) ? 1 : 0),
+                    count(ring, segment -> segment.getMembersList().contains(node.getNodeId()) ? 1 : 0),
+                    count(ring, segment -> segment.getOwner().equals(node.getNodeId()) ? segment.getPoolsCount() : 0));
+        }
+        server.show(nodes);
+        server.print("");
+        Table table = new Table("SEGMENT", "ARC FROM", "OWNER", "MEMBERS (PREFERRED FIRST)", "POOLS");
+        for (RingSegment segment : ring.getSegmentsList()) {
+            table.row(
+                    segment.getSegment(),
+                    isLone(ring, segment) ? "one node alone" : String.format("%016x", segment.getArcStart()),
+                    segment.getOwner().isEmpty() ? "none" : names.of(segment.getOwner()),
+                    segment.getMembersList().stream().map(names::of).collect(Collectors.joining(" ")),
+                    segment.getPoolsCount() == 0 ? "-" : String.join(" ", segment.getPoolsList()));
+        }
+        server.show(table);
+        return 0;
+    }
+
+    private static boolean isLone(HashringResponse ring, RingSegment segment) {
+        return segment.getSegment() > ring.getSegmentCount();
+    }
+
+    private static Map<String, String> letters(StatusResponse status) {
+        Map<String, String> letters = new HashMap<>();
+        for (NodeStatus node : status.getNodesList()) {
+            letters.put(node.getNodeId(), String.valueOf((char) ('A' + letters.size())));
+        }
+        return letters;
+    }
+
+    private static int count(HashringResponse ring, ToIntFunction<RingSegment> each) {
+        return ring.getSegmentsList().stream().mapToInt(each).sum();
+    }
+}

@@ -1,0 +1,189 @@
+package io.nexus.cli.command.cluster;
+
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.nexus.api.v1.ClusterServiceGrpc;
+import io.nexus.api.v1.LogTail;
+import io.nexus.api.v1.RecoverEvent;
+import io.nexus.api.v1.RecoverRequest;
+import io.nexus.api.v1.RecoveredAddress;
+import io.nexus.api.v1.RecoveryResult;
+import io.nexus.api.v1.RecoveryServiceGrpc;
+import io.nexus.api.v1.SegmentSurvey;
+import io.nexus.api.v1.StatusRequest;
+import io.nexus.api.v1.SurveyedCopy;
+import io.nexus.cli.command.option.NodeChannel;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.Table;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "segment", description = "What to do with single segments.", subcommands = SegmentCommand.Recover.class)
+public final class SegmentCommand {
+
+    @Command(
+            name = "recover",
+            description = {
+                "Goes on with segments that lost the majority of their members for good, from the best copy that is left;"
+                        + " segment 0 is the meta group.",
+                "Without --execute it only shows what each node has and what would be done. Read docs/RECOVERY.md first."
+            })
+    static final class Recover implements Callable<Integer> {
+        private static final long MINUTES = 30;
+
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Parameters(
+                paramLabel = "SEGMENT",
+                arity = "0..*",
+                description = "number of a segment, 0 for the meta group. Default: all that lost their majority")
+        List<Integer> segments = new ArrayList<>();
+
+        @Option(names = "--execute", description = "do it, and not only show it")
+        boolean execute;
+
+        @Option(
+                names = "--accept-data-loss",
+                description = "also where something that was acknowledged may be missing: it says what")
+        boolean acceptDataLoss;
+
+        @Option(
+                names = "--source",
+                paramLabel = "NODE",
+                description = "go on from the copy of this node, by name or id")
+        String source = "";
+
+        private boolean lost;
+        private boolean hopeless;
+
+        @Override
+        public Integer call() {
+            try {
+                recover();
+            } catch (StatusRuntimeException e) {
+                throw failure(e);
+            }
+            if (!server.json() && !execute && lost) {
+                server.print("\nNothing was changed. To do it: --execute"
+                        + " (and --accept-data-loss where something may be missing).");
+            }
+            return hopeless ? ExitCode.REFUSED.code() : ExitCode.OK.code();
+        }
+
+        /** Asks the first node that answers: once it has begun, only people say whether another one should go on. */
+        private void recover() {
+            ManagedChannel channel = NodeChannel.open(
+                    server.servers,
+                    node -> ClusterServiceGrpc.newBlockingStub(node)
+                            .withDeadlineAfter(server.timeoutMillis(), TimeUnit.MILLISECONDS)
+                            .status(StatusRequest.getDefaultInstance()));
+            try {
+                Iterator<RecoverEvent> events = RecoveryServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(MINUTES, TimeUnit.MINUTES)
+                        .recover(request());
+                events.forEachRemaining(this::print);
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+
+        private RecoverRequest request() {
+            return RecoverRequest.newBuilder()
+                    .addAllSegments(segments)
+                    .setExecute(execute)
+                    .setAcceptDataLoss(acceptDataLoss)
+                    .setSource(source)
+                    .build();
+        }
+
+        private static CommandFailure failure(StatusRuntimeException e) {
+            ExitCode code = switch (e.getStatus().getCode()) {
+                case INVALID_ARGUMENT, FAILED_PRECONDITION -> ExitCode.REFUSED;
+                case UNAVAILABLE -> ExitCode.UNAVAILABLE;
+                case DEADLINE_EXCEEDED -> ExitCode.UNKNOWN;
+                default -> ExitCode.FAILED;
+            };
+            String said = e.getStatus().getDescription();
+            return new CommandFailure(code, said == null ? e.getStatus().toString() : said);
+        }
+
+        private void print(RecoverEvent event) {
+            hopeless |= event.getSurvey().getVerdict().equals("HOPELESS");
+            lost |= event.getSurvey().getVerdict().equals("LOST");
+            if (server.json()) {
+                server.print(ProtoJson.line(event));
+            } else if (event.hasSurvey()) {
+                print(event.getSurvey());
+            } else if (event.hasProgress()) {
+                server.print(name(event.getProgress().getSegment()) + ": "
+                        + event.getProgress().getMessage());
+            } else if (event.hasAddress()) {
+                print(event.getAddress());
+            } else if (event.hasResult()) {
+                print(event.getResult());
+            }
+        }
+
+        private static String name(int segment) {
+            return segment == 0 ? "meta group" : "segment " + segment;
+        }
+
+        private void print(SegmentSurvey survey) {
+            boolean healthy = survey.getVerdict().equals("HEALTHY");
+            server.print("");
+            server.print(name(survey.getSegment()) + ": " + survey.getVerdict() + ", " + survey.getReason());
+            if (healthy && segments.isEmpty() && survey.getLossesCount() == 0) {
+                return;
+            }
+            Table table = new Table(
+                    "NODE", "ANSWERS", "MEMBER", "INCARNATION", "SEQ", "ROWS TO", "LOG TO", "ALLOCATIONS", "COPY");
+            for (SurveyedCopy copy : survey.getCopiesList()) {
+                table.row(
+                        copy.getName(),
+                        copy.getReachable() ? "yes" : "no",
+                        copy.getMember() ? "yes" : "no",
+                        copy.getReachable() ? copy.getIncarnation() : "-",
+                        copy.getReachable() ? copy.getSeq() : "-",
+                        copy.getReachable() ? copy.getLogIndex() : "-",
+                        copy.getLogEnd() < 0 ? "-" : copy.getLogEnd(),
+                        copy.getReachable() ? copy.getAllocations() : "-",
+                        copy.getStanding());
+            }
+            server.show(table);
+            if (survey.getMembersCount() > 0) {
+                server.print("  would go on from " + survey.getSource() + " on "
+                        + String.join(", ", survey.getMembersList()));
+            }
+            for (LogTail tail : survey.getTailsList()) {
+                server.print((tail.getConflicting() ? "  would adopt the allocations in conflicting" : "  would replay")
+                        + " entries " + tail.getFirstIndex() + " to " + tail.getLastIndex() + " of the log of "
+                        + tail.getName());
+            }
+            survey.getLossesList().forEach(loss -> server.print("  may be missing: " + loss));
+        }
+
+        private void print(RecoveredAddress address) {
+            server.print("  " + address.getFate() + "  " + address.getIp() + " of " + address.getSubscriberId()
+                    + ", found on " + address.getFoundOn()
+                    + (address.getNow().isEmpty() ? "" : ", now " + address.getNow()));
+        }
+
+        private void print(RecoveryResult result) {
+            server.print(name(result.getSegment()) + ": goes on as incarnation " + result.getIncarnation() + "; "
+                    + result.getKept() + " allocations kept, " + result.getAdopted() + " adopted, "
+                    + result.getQuarantined() + " quarantined, " + result.getCollided() + " collided, "
+                    + result.getUnplaced() + " without a place; report on that node: " + result.getReport());
+        }
+    }
+}

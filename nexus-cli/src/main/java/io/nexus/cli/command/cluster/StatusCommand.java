@@ -1,0 +1,144 @@
+package io.nexus.cli.command.cluster;
+
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.v1.NodeStatus;
+import io.nexus.api.v1.SegmentStatus;
+import io.nexus.api.v1.StatusResponse;
+import io.nexus.cli.command.option.NodeNames;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.output.Colors;
+import io.nexus.cli.output.Table;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "status",
+        description = "The cluster as one node sees it: nodes, segments, how fresh. Exit code 5 while it is not ready.")
+public final class StatusCommand implements Callable<Integer> {
+    private static final int ID_SHOWN = 8;
+    private static final long POLL_NANOS = 200_000_000;
+    private static final long WATCH_NANOS = 1_000_000_000;
+    private static final String CLEAR = "\u001b[H\u001b[2J";
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Option(names = "--wait", paramLabel = "SECONDS", description = "wait so long at most until the node is ready")
+    double waitSeconds;
+
+    @Option(names = "--watch", description = "show it again and again until interrupted, with the seats that move")
+    boolean watch;
+
+    @Override
+    public Integer call() {
+        while (watch) {
+            show();
+            LockSupport.parkNanos(WATCH_NANOS);
+            if (Thread.interrupted()) {
+                return ExitCode.OK.code();
+            }
+        }
+        StatusResponse status = status();
+        if (server.json()) {
+            server.show(status);
+        } else {
+            print(status);
+        }
+        return status.getReady() ? ExitCode.OK.code() : ExitCode.UNAVAILABLE.code();
+    }
+
+    /** A node that does not answer for a moment is no reason to stop watching. */
+    private void show() {
+        try {
+            StatusResponse status = server.call(client -> client.status());
+            if (server.json()) {
+                server.show(status);
+                return;
+            }
+            server.print(Colors.detect().on() ? CLEAR : "");
+            print(status);
+        } catch (NexusClientException e) {
+            server.print("no answer: " + e.getMessage());
+        }
+    }
+
+    private StatusResponse status() {
+        long deadline = System.nanoTime() + (long) (waitSeconds * 1e9);
+        while (true) {
+            try {
+                StatusResponse status = server.call(client -> client.status());
+                if (status.getReady() || System.nanoTime() >= deadline) {
+                    return status;
+                }
+            } catch (NexusClientException e) {
+                if (System.nanoTime() >= deadline) {
+                    throw e;
+                }
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    /** Enough to know a node by that logs and answers name with its whole id. */
+    private static String shortened(String nodeId) {
+        return nodeId.substring(0, Math.min(ID_SHOWN, nodeId.length()));
+    }
+
+    private void print(StatusResponse status) {
+        NodeNames names = NodeNames.of(status);
+        server.print("cluster " + (status.getClusterId().isEmpty() ? "not formed yet" : status.getClusterId())
+                + ", seen from " + names.of(status.getNodeId())
+                + ", nexus " + status.getVersion());
+        status.getNotReadyBecauseList().forEach(reason -> server.print("not ready: " + reason));
+        status.getWarningsList().forEach(warning -> server.print("warning: " + warning));
+        NodeWait.moves(status).forEach(move -> server.print("moving: " + move));
+        server.print("");
+        Table nodes = new Table("NODE", "STATE", "STANDING", "SEEN", "LEADS", "HOSTS", "GRPC", "HTTP", "ID");
+        for (NodeStatus node : status.getNodesList()) {
+            nodes.row(
+                    node.getName(),
+                    node.getState(),
+                    node.getStanding(),
+                    node.getLastSeenMs() < 0 ? "never" : node.getLastSeenMs() + " ms",
+                    node.getSegmentsLed(),
+                    node.getSegmentsHosted(),
+                    node.getGrpcAddr(),
+                    node.getHttpAddr(),
+                    shortened(node.getNodeId()));
+        }
+        server.show(nodes);
+        server.print("");
+        Table segments = new Table(
+                "SEGMENT",
+                "OWNER",
+                "MEMBERS",
+                "HERE",
+                "FOLLOWS",
+                "SEQ",
+                "LAG",
+                "STALE",
+                "POOLS",
+                "ALLOCATIONS",
+                "CONDITION");
+        for (SegmentStatus segment : status.getSegmentsList()) {
+            segments.row(
+                    segment.getSegment() == 0 ? "meta" : segment.getSegment(),
+                    segment.getOwner().isEmpty() ? "none" : names.of(segment.getOwner()),
+                    segment.getMembersList().stream().map(names::of).collect(Collectors.joining(" ")),
+                    segment.getRole(),
+                    segment.getUpstream().isEmpty() ? "-" : names.of(segment.getUpstream()),
+                    segment.getSeq(),
+                    segment.getLag(),
+                    segment.getStalenessMs() < 0 ? "unknown" : segment.getStalenessMs() + " ms",
+                    segment.getPools(),
+                    segment.getAllocations(),
+                    segment.getCondition());
+        }
+        server.show(segments);
+    }
+}

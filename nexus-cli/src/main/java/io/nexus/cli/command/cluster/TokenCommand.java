@@ -1,0 +1,71 @@
+package io.nexus.cli.command.cluster;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.ClusterServiceGrpc;
+import io.nexus.api.v1.CreateJoinTokenRequest;
+import io.nexus.api.v1.CreateJoinTokenResponse;
+import io.nexus.api.v1.NodeStatus;
+import io.nexus.api.v1.StatusResponse;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.common.ExitCode;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "token",
+        description = "Tokens with which new nodes join the cluster.",
+        subcommands = TokenCommand.Create.class)
+public final class TokenCommand {
+    @Command(
+            name = "create",
+            description = "Make a token that lets one new node join. It is shown once and kept nowhere.")
+    public static final class Create implements Callable<Integer> {
+        private static final Pattern ONLY_HERE = Pattern.compile("127\\.|localhost:|\\[::1]|0\\.0\\.0\\.0:|\\[::]");
+
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Option(
+                names = "--ttl",
+                paramLabel = "SECONDS",
+                defaultValue = "3600",
+                description = "how long it is good. Default: ${DEFAULT-VALUE}")
+        long ttlSeconds;
+
+        @Override
+        public Integer call() {
+            String address = server.json() ? "" : fromElsewhere(server.call(NexusClient::status));
+            CreateJoinTokenResponse created = server.call(client -> client.ask(
+                    ClusterServiceGrpc.getCreateJoinTokenMethod(),
+                    CreateJoinTokenRequest.newBuilder()
+                            .setTtlSeconds(ttlSeconds)
+                            .build()));
+            if (server.json()) {
+                server.show(created);
+            } else {
+                server.print(created.getToken());
+                server.err()
+                        .println("good for one node until " + Instant.ofEpochMilli(created.getExpiresAtMs())
+                                + "; on the new node: nexus join " + address + " --token TOKEN");
+                server.err().flush();
+            }
+            return ExitCode.OK.code();
+        }
+
+        /** Where another machine finds the node that answered: not what this one calls it, which may be loopback. */
+        public static String fromElsewhere(StatusResponse status) {
+            String address = status.getNodesList().stream()
+                    .filter(node -> node.getNodeId().equals(status.getNodeId()))
+                    .map(NodeStatus::getGrpcAddr)
+                    .findFirst()
+                    .orElse("");
+            return address.isEmpty() || ONLY_HERE.matcher(address).lookingAt()
+                    ? "HOST:" + (address.isEmpty() ? "9000" : address.substring(address.lastIndexOf(':') + 1))
+                    : address;
+        }
+    }
+}

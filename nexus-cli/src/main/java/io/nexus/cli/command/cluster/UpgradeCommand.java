@@ -1,0 +1,150 @@
+package io.nexus.cli.command.cluster;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.v1.FinalizeUpgradeRequest;
+import io.nexus.api.v1.FinalizeUpgradeResponse;
+import io.nexus.api.v1.GetUpgradeStatusRequest;
+import io.nexus.api.v1.NodeFeatureLevel;
+import io.nexus.api.v1.NodeStatus;
+import io.nexus.api.v1.UpgradeServiceGrpc;
+import io.nexus.api.v1.UpgradeStatus;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.output.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "upgrade",
+        description = "Show or finalize a rolling upgrade.",
+        subcommands = {UpgradeCommand.Show.class, UpgradeCommand.Finalize.class})
+public final class UpgradeCommand {
+    @Command(name = "status", description = "Show the cluster's feature level and the level that each node supports.")
+    static final class Show implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Override
+        public Integer call() {
+            UpgradeStatus status = status(server);
+            if (server.json()) {
+                server.show(status);
+                return ExitCode.OK.code();
+            }
+            server.print("The cluster is at feature level " + status.getFeatureLevel() + ".");
+            server.print("");
+            Table nodes = new Table("NODE", "SUPPORTS", "STORED");
+            for (NodeFeatureLevel node : status.getNodesList()) {
+                nodes.row(
+                        node.getName(),
+                        node.getReachable() ? node.getSupportedLevel() : "-",
+                        node.getReachable() ? node.getStoredLevel() : "-");
+            }
+            server.show(nodes);
+            server.print("");
+            if (status.getFinalized()) {
+                server.print("No upgrade is waiting to be finalized.");
+            } else if (status.getBlockersCount() == 0) {
+                server.print("Every node supports level " + status.getTargetLevel()
+                        + ". Run `nexus upgrade finalize`; no node can be rolled back after that.");
+            } else {
+                server.print("The upgrade to level " + status.getTargetLevel() + " cannot be finalized yet.");
+                status.getBlockersList().forEach(server::print);
+            }
+            return ExitCode.OK.code();
+        }
+    }
+
+    @Command(
+            name = "finalize",
+            description = {
+                "Raise the feature level once every node runs the new version.",
+                "No node can be rolled back afterwards."
+            })
+    static final class Finalize implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Option(
+                names = "--wait",
+                paramLabel = "SECONDS",
+                defaultValue = "30",
+                description =
+                        "Maximum time to wait until every node has stored the new level. Default: ${DEFAULT-VALUE}")
+        double waitSeconds;
+
+        @Override
+        public Integer call() {
+            FinalizeUpgradeResponse response = askUpgradedNode(
+                    server, UpgradeServiceGrpc.getFinalizeUpgradeMethod(), FinalizeUpgradeRequest.getDefaultInstance());
+            int level = response.getFeatureLevel();
+            List<NodeFeatureLevel> behind = new ArrayList<>();
+            boolean stored = new NodeWait(server).until(waitSeconds, unused -> {
+                List<NodeFeatureLevel> nodes = status(server).getNodesList();
+                behind.clear();
+                nodes.stream()
+                        .filter(node -> node.getReachable() && node.getStoredLevel() < level)
+                        .forEach(behind::add);
+                return behind.isEmpty();
+            });
+            if (!stored) {
+                String names = behind.stream().map(NodeFeatureLevel::getName).collect(Collectors.joining(", "));
+                throw new CommandFailure(
+                        ExitCode.UNAVAILABLE,
+                        "The cluster is at feature level " + level + ", but not every node has stored it yet"
+                                + (names.isEmpty() ? "" : ": " + names) + ". Run `nexus upgrade status`.");
+            }
+            if (server.json()) {
+                server.show(response);
+            } else {
+                server.print("The cluster is " + (response.getChanged() ? "now" : "already") + " at feature level "
+                        + level + ".");
+            }
+            return ExitCode.OK.code();
+        }
+    }
+
+    private static UpgradeStatus status(ServerOptions server) {
+        return askUpgradedNode(
+                server, UpgradeServiceGrpc.getGetUpgradeStatusMethod(), GetUpgradeStatusRequest.getDefaultInstance());
+    }
+
+    /** A node of level 0 does not know these calls, but it lists the other nodes, and one of them may be upgraded. */
+    private static <Q, R> R askUpgradedNode(ServerOptions server, MethodDescriptor<Q, R> method, Q request) {
+        try {
+            return server.call(client -> client.ask(method, request));
+        } catch (NexusClientException e) {
+            rethrowUnlessUnimplemented(e);
+        }
+        List<NodeStatus> running = server.call(NexusClient::status).getNodesList().stream()
+                .filter(node -> node.getState().equals("UP"))
+                .toList();
+        for (NodeStatus node : running) {
+            try {
+                return server.call(List.of(node.getGrpcAddr()), client -> client.ask(method, request));
+            } catch (NexusClientException e) {
+                rethrowUnlessUnimplemented(e);
+            }
+        }
+        throw new CommandFailure(
+                ExitCode.REFUSED,
+                "The cluster is at feature level 0, and every running node supports only that level: "
+                        + running.stream().map(NodeStatus::getName).collect(Collectors.joining(", "))
+                        + ". Upgrade the nodes one at a time.");
+    }
+
+    private static void rethrowUnlessUnimplemented(NexusClientException failure) {
+        if (failure.code() != Status.Code.UNIMPLEMENTED) {
+            throw failure;
+        }
+    }
+}

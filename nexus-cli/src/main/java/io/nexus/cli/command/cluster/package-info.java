@@ -1,0 +1,5 @@
+/** Commands that run, inspect and change a cluster. */
+@NullMarked
+package io.nexus.cli.command.cluster;
+
+import org.jspecify.annotations.NullMarked;

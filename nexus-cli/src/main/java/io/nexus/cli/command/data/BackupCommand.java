@@ -1,0 +1,178 @@
+package io.nexus.cli.command.data;
+
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.nexus.api.v1.BackupServiceGrpc;
+import io.nexus.api.v1.BackupServiceGrpc.BackupServiceBlockingStub;
+import io.nexus.api.v1.DescribeBackupRequest;
+import io.nexus.cli.backup.AgeLimit;
+import io.nexus.cli.backup.BackupChain;
+import io.nexus.cli.backup.BackupFailure;
+import io.nexus.cli.backup.BackupRun;
+import io.nexus.cli.backup.Manifest;
+import io.nexus.cli.command.option.NodeChannel;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.output.ProgressBar;
+import io.nexus.cli.output.Table;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "backup",
+        description = {
+            "Copies all segments of a cluster that goes on serving into a new directory, each as of one position.",
+            "Reads the copies of the node that is asked, its records (subscribers, sessions, devices) too."
+        })
+public final class BackupCommand implements Callable<Integer> {
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "DIR", description = "directory to make")
+    @Nullable
+    Path directory;
+
+    @Option(
+            names = "--since",
+            paramLabel = "DIR",
+            description =
+                    "an earlier backup beside it: keep only what changed since; needed for a restore from then on")
+    @Nullable
+    Path since;
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "SECONDS",
+            defaultValue = "60",
+            description = "no backup if the node's copy of a segment may be older: it is cut off, or the segment has no"
+                    + " owner. Default: ${DEFAULT-VALUE}")
+    long maxAgeSeconds;
+
+    @Option(names = "--any-age", description = "take what the node has, however old it is")
+    boolean anyAge;
+
+    @Override
+    public Integer call() throws IOException {
+        Path target = java.util.Objects.requireNonNull(directory);
+        Manifest manifest = on(server, node -> {
+            BackupChain base = since == null ? null : BackupChain.open(since);
+            Bar bar = new Bar(server, "backup");
+            AgeLimit maxAge = anyAge ? AgeLimit.NONE : new AgeLimit(Duration.ofSeconds(maxAgeSeconds));
+            return new BackupRun(node, target, base, maxAge, bar).run();
+        });
+        if (server.json()) {
+            server.print(new String(
+                    java.nio.file.Files.readAllBytes(target.resolve(Manifest.NAME)),
+                    java.nio.charset.StandardCharsets.UTF_8));
+            return ExitCode.OK.code();
+        }
+        Table table = new Table("SEGMENT", "INCARNATION", "SEQ", "AS OF", "AGE", "ALLOCATIONS", "ROWS", "WRITTEN");
+        for (Manifest.SegmentPart part : manifest.segments()) {
+            table.row(
+                    part.segment() == 0 ? "meta" : part.segment(),
+                    part.incarnation(),
+                    part.seq(),
+                    part.seq() == 0 ? "-" : part.clock(),
+                    age(part.ageMillis()),
+                    part.allocations(),
+                    part.rows(),
+                    part.file() == null ? "as before" : part.written());
+        }
+        Manifest.RecordsPart records = manifest.records();
+        if (records != null) {
+            table.row(
+                    "records",
+                    "-",
+                    "-",
+                    "-",
+                    age(records.ageMillis()),
+                    "-",
+                    records.records(),
+                    records.file() == null ? "as before" : records.written());
+        }
+        server.show(table);
+        server.print("in " + target.toAbsolutePath().normalize());
+        return ExitCode.OK.code();
+    }
+
+    private static String age(@Nullable Long millis) {
+        return millis == null || millis < 0 ? "unknown" : millis + " ms";
+    }
+
+    /** Draws on standard error, so that the answer can be redirected. */
+    static final class Bar implements BackupRun.Progress {
+        private final ServerOptions server;
+        private final String label;
+        private @Nullable ProgressBar bar;
+
+        Bar(ServerOptions server, String label) {
+            this.server = server;
+            this.label = label;
+        }
+
+        @Override
+        public void at(long rows, long expected, String what) {
+            if (bar == null) {
+                bar = new ProgressBar(server.err(), System.console() != null, label, expected);
+            }
+            if (rows >= expected) {
+                bar.done(what);
+            } else {
+                bar.at(rows, what);
+            }
+        }
+    }
+
+    interface Work<T> {
+        T with(BackupServiceBlockingStub node) throws IOException;
+    }
+
+    /** With the first node that answers. */
+    static <T> T on(ServerOptions server, Work<T> work) throws IOException {
+        return told(() -> {
+            ManagedChannel channel = NodeChannel.open(
+                    server.servers,
+                    node -> BackupServiceGrpc.newBlockingStub(node)
+                            .withDeadlineAfter(server.timeoutMillis(), TimeUnit.MILLISECONDS)
+                            .describeBackup(DescribeBackupRequest.getDefaultInstance()));
+            try {
+                return work.with(BackupServiceGrpc.newBlockingStub(channel));
+            } finally {
+                channel.shutdownNow();
+            }
+        });
+    }
+
+    interface Job<T> {
+        T run() throws IOException;
+    }
+
+    /** What goes wrong becomes a sentence and an exit code. */
+    static <T> T told(Job<T> job) throws IOException {
+        try {
+            return job.run();
+        } catch (BackupFailure e) {
+            throw new CommandFailure(
+                    e.stale() ? ExitCode.UNAVAILABLE : ExitCode.REFUSED, String.valueOf(e.getMessage()));
+        } catch (StatusRuntimeException e) {
+            ExitCode code = switch (e.getStatus().getCode()) {
+                case INVALID_ARGUMENT, ALREADY_EXISTS, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, ABORTED ->
+                    ExitCode.REFUSED;
+                case UNAVAILABLE -> ExitCode.UNAVAILABLE;
+                case DEADLINE_EXCEEDED -> ExitCode.UNKNOWN;
+                default -> ExitCode.FAILED;
+            };
+            String said = e.getStatus().getDescription();
+            throw new CommandFailure(code, said == null ? e.getStatus().toString() : said);
+        }
+    }
+}

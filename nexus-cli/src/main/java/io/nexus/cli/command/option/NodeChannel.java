@@ -1,0 +1,54 @@
+package io.nexus.cli.command.option;
+
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Connections to single nodes, for calls that last. The caller ends them. */
+public final class NodeChannel {
+    private static final int MESSAGE_BYTES_MAX = 16 << 20;
+    /** A node that froze or lost its power ends no connection. Nodes allow one question in 30 seconds. */
+    private static final long KEEP_ALIVE_SECONDS = 35;
+
+    private static final long SILENCE_SECONDS = 10;
+
+    private NodeChannel() {}
+
+    public static ManagedChannel open(String address) {
+        return ManagedChannelBuilder.forTarget("dns:///" + address)
+                .usePlaintext()
+                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(SILENCE_SECONDS, TimeUnit.SECONDS)
+                .build();
+    }
+
+    /**
+     * To the first node that answers; fails as the last one did if none does.
+     *
+     * @param firstCall changes nothing, and has a deadline
+     */
+    public static ManagedChannel open(List<String> addresses, Consumer<ManagedChannel> firstCall) {
+        StatusRuntimeException last = null;
+        for (String address : addresses) {
+            ManagedChannel channel = open(address);
+            try {
+                firstCall.accept(channel);
+                return channel;
+            } catch (StatusRuntimeException e) {
+                channel.shutdownNow();
+                last = e;
+                Status.Code code = e.getStatus().getCode();
+                if (code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED) {
+                    break;
+                }
+            }
+        }
+        throw Objects.requireNonNull(last);
+    }
+}

@@ -1,0 +1,19 @@
+package io.nexus.cli.command.option;
+
+import io.nexus.api.client.call.RetryFields;
+import picocli.CommandLine.Option;
+
+/** The option that lets an operator run a command again after an unknown outcome. */
+public final class RequestIdOption {
+    @Option(
+            names = "--request-id",
+            paramLabel = "ID",
+            converter = Given.class,
+            description = "ID of an earlier run, to retry it without a second effect. Default: a new ID")
+    public String id = "";
+
+    /** Sets the id in a request. The client library chooses one if the option is missing. */
+    public <Q> Q on(Q request) {
+        return RetryFields.withRequestId(request, id);
+    }
+}

@@ -1,0 +1,93 @@
+package io.nexus.cli.command.option;
+
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.AsOf;
+import io.nexus.api.v1.LookupResponse;
+import io.nexus.cli.output.Table;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Values as people read them. */
+public final class Texts {
+    private Texts() {}
+
+    public static String time(long unixSeconds) {
+        return unixSeconds == 0 ? "-" : Instant.ofEpochSecond(unixSeconds).toString();
+    }
+
+    public static String prefix(Allocation allocation) {
+        boolean address = allocation.getIp().contains(":")
+                ? allocation.getPrefixLength() == 128
+                : allocation.getPrefixLength() == 32;
+        return address ? allocation.getIp() : allocation.getIp() + "/" + allocation.getPrefixLength();
+    }
+
+    public static String type(Allocation allocation) {
+        return allocation.getState().equals("OFFERED")
+                ? "offered"
+                : allocation.getAllocType().name().replace("ALLOC_TYPE_", "").toLowerCase(Locale.ROOT);
+    }
+
+    public static Table allocations(List<Allocation> allocations) {
+        // The further lines of a user name have an IAID and no DUID.
+        boolean hasLines = allocations.stream()
+                .anyMatch(a -> a.getIaid() != 0 && a.getDuid().isEmpty());
+        List<String> header = new ArrayList<>(List.of("ADDRESS", "SUBSCRIBER", "POOL", "TYPE", "ALLOCATED", "EXPIRES"));
+        if (hasLines) {
+            header.addAll(List.of("GATEWAY", "CIRCUIT", "MAC", "IAID"));
+        }
+        Table table = new Table(header.toArray(String[]::new));
+        for (Allocation a : allocations) {
+            List<String> row = new ArrayList<>(List.of(
+                    prefix(a),
+                    a.getSubscriberId(),
+                    a.getPoolId(),
+                    type(a),
+                    time(a.getAllocatedAt()),
+                    a.getExpiresAt() == 0 ? "never" : time(a.getExpiresAt())));
+            if (hasLines) {
+                Stream.of(a.getGatewayId(), a.getCircuitId(), a.getMac(), Integer.toUnsignedString(a.getIaid()))
+                        .forEach(cell -> row.add(cell.isEmpty() ? "-" : cell));
+            }
+            table.row(row.toArray());
+        }
+        return table;
+    }
+
+    /** As in "answered by n1, at most 12 ms old; read segment.incarnation.seq 3.1.42 (member)". */
+    public static String freshness(LookupResponse response, NodeNames names) {
+        String read = response.getAsOfList().stream()
+                .map(part -> part.getSegment() + "." + part.getIncarnation() + "." + part.getSeq())
+                .collect(Collectors.joining(" "));
+        String roles = response.getAsOfList().stream()
+                .map(AsOf::getRole)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return age(names.of(response.getAnsweredBy()), response.getStalenessMs()) + "; read segment.incarnation.seq "
+                + read + " (" + roles + ")";
+    }
+
+    /** As in "answered by n1, at most 12 ms old", of what may have been read from many segments, or from none. */
+    public static String freshness(String node, List<AsOf> asOf) {
+        if (asOf.isEmpty()) {
+            return "answered by " + node + ", as it sees it now";
+        }
+        long stalest = asOf.stream().mapToLong(AsOf::getStalenessMs).max().orElse(-1);
+        boolean unknown = asOf.stream().anyMatch(part -> part.getStalenessMs() < 0);
+        return age(node, unknown ? -1 : stalest);
+    }
+
+    private static String age(String node, long millis) {
+        return "answered by " + node + ", " + age(millis);
+    }
+
+    /** As in "at most 12 ms old"; of -1, that it is not known. */
+    public static String age(long millis) {
+        return millis < 0 ? "age unknown (not all that have a say were heard of yet)" : "at most " + millis + " ms old";
+    }
+}

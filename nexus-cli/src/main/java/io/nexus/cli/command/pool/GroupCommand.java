@@ -1,0 +1,204 @@
+package io.nexus.cli.command.pool;
+
+import io.nexus.api.v1.CreateGroupRequest;
+import io.nexus.api.v1.DeleteGroupRequest;
+import io.nexus.api.v1.GetGroupRequest;
+import io.nexus.api.v1.Group;
+import io.nexus.api.v1.ListGroupsRequest;
+import io.nexus.api.v1.ListGroupsResponse;
+import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.UpdateGroupRequest;
+import io.nexus.cli.command.option.FreshnessOptions;
+import io.nexus.cli.command.option.RequestIdOption;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.output.Table;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "group",
+        description = "Pools that serve together, the next when one is full. A group's id stands for a pool's.",
+        subcommands = {
+            GroupCommand.Create.class,
+            GroupCommand.ListAll.class,
+            GroupCommand.Show.class,
+            GroupCommand.Update.class,
+            GroupCommand.Delete.class
+        })
+public final class GroupCommand {
+
+    @Command(name = "create", description = "Create a group. Repeating it with the same pools changes nothing.")
+    static final class Create implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
+        @Parameters(index = "0", paramLabel = "GROUP", description = "id of the new group")
+        String id = "";
+
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "POOL", description = "pools, in their order")
+        List<String> pools = List.of();
+
+        @Override
+        public Integer call() {
+            show(
+                    server,
+                    server.call(client -> client.catalogue()
+                            .createGroup(requestId.on(CreateGroupRequest.newBuilder()
+                                    .setId(id)
+                                    .addAllPools(pools)
+                                    .build()))));
+            return 0;
+        }
+    }
+
+    @Command(name = "list", description = "All groups with their use.")
+    static final class ListAll implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Mixin
+        FreshnessOptions freshness = new FreshnessOptions();
+
+        @Override
+        public Integer call() {
+            ListGroupsRequest request = ListGroupsRequest.newBuilder()
+                    .setConsistency(freshness.consistency())
+                    .build();
+            ListGroupsResponse response =
+                    server.call(client -> client.catalogue().listGroups(request));
+            if (server.json()) {
+                server.show(response);
+            } else if (response.getGroupsCount() == 0) {
+                server.print("no groups yet; create one: nexus group create homes pool-1 pool-2");
+            } else {
+                Table table = new Table("GROUP", "SPACE", "POOLS", "ALLOCATED", "SIZE", "USE");
+                response.getGroupsList()
+                        .forEach(group -> table.row(
+                                group.getId(),
+                                group.getSpace(),
+                                String.join(", ", group.getPoolsList()),
+                                group.getAllocated(),
+                                group.getSize(),
+                                percent(group.getUtilization())));
+                server.show(table);
+            }
+            return 0;
+        }
+    }
+
+    @Command(name = "show", description = "One group with the use of its pools, in their order.")
+    static final class Show implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Parameters(paramLabel = "GROUP", description = "group id")
+        String id = "";
+
+        @Mixin
+        FreshnessOptions freshness = new FreshnessOptions();
+
+        @Override
+        public Integer call() {
+            GetGroupRequest request = GetGroupRequest.newBuilder()
+                    .setId(id)
+                    .setConsistency(freshness.consistency())
+                    .build();
+            show(server, server.call(client -> client.catalogue().getGroup(request)));
+            return 0;
+        }
+    }
+
+    @Command(name = "update", description = "Give a group another list of pools. Everybody keeps what he has.")
+    static final class Update implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
+        @Parameters(index = "0", paramLabel = "GROUP", description = "group id")
+        String id = "";
+
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "POOL", description = "all its pools, in their order")
+        List<String> pools = List.of();
+
+        @Option(names = "--if-revision", paramLabel = "N", description = "only if it has this revision")
+        @Nullable
+        Integer ifRevision;
+
+        @Override
+        public Integer call() {
+            UpdateGroupRequest.Builder request =
+                    UpdateGroupRequest.newBuilder().setId(id).addAllPools(pools);
+            if (ifRevision != null) {
+                request.setIfRevision(ifRevision);
+            }
+            show(server, server.call(client -> client.catalogue().updateGroup(requestId.on(request.build()))));
+            return 0;
+        }
+    }
+
+    @Command(name = "delete", description = "Delete a group. Its pools stay, and everybody keeps what he has.")
+    static final class Delete implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
+        @Parameters(paramLabel = "GROUP", description = "group id")
+        String id = "";
+
+        @Override
+        public Integer call() {
+            var response = server.call(client -> client.catalogue()
+                    .deleteGroup(requestId.on(
+                            DeleteGroupRequest.newBuilder().setId(id).build())));
+            if (server.json()) {
+                server.show(response);
+            } else {
+                server.print("deleted " + id + ", token " + response.getToken());
+            }
+            return 0;
+        }
+    }
+
+    private static void show(ServerOptions server, Group group) {
+        if (server.json()) {
+            server.show(group);
+            return;
+        }
+        Table table = new Table("GROUP", group.getId())
+                .row("space", group.getSpace())
+                .row("pools", String.join(", ", group.getPoolsList()))
+                .row(
+                        "use",
+                        group.getAllocated() + " of " + group.getSize() + " (" + percent(group.getUtilization()) + ")")
+                .row("revision", group.getRevision())
+                .row("home", "segment " + group.getHome());
+        int place = 1;
+        for (Pool pool : group.getMembersList()) {
+            table.row(
+                    place++ + ". " + pool.getSpec().getId(),
+                    pool.getAllocated() + " of " + pool.getSize() + " (" + percent(pool.getUtilization())
+                            + "), segment " + pool.getSegment());
+        }
+        if (!group.getToken().isEmpty()) {
+            table.row("token", group.getToken());
+        }
+        server.show(table);
+    }
+
+    private static String percent(double share) {
+        return String.format(Locale.ROOT, "%.1f %%", share * 100);
+    }
+}

@@ -1,0 +1,288 @@
+package io.nexus.cli.command.pool;
+
+import io.nexus.api.v1.AsOf;
+import io.nexus.api.v1.DeleteIspRequest;
+import io.nexus.api.v1.GetIspRequest;
+import io.nexus.api.v1.GetIspResponse;
+import io.nexus.api.v1.Isp;
+import io.nexus.api.v1.ListIspsRequest;
+import io.nexus.api.v1.ListIspsResponse;
+import io.nexus.api.v1.PutIspRequest;
+import io.nexus.api.v1.PutIspResponse;
+import io.nexus.cli.command.option.FreshnessOptions;
+import io.nexus.cli.command.option.RequestIdOption;
+import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.output.Table;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "isp",
+        description = "ISPs whose subscribers are served: realm, pools, name servers, RADIUS attributes.",
+        subcommands = {IspCommand.ListAll.class, IspCommand.Show.class, IspCommand.Set.class, IspCommand.Delete.class})
+public final class IspCommand {
+    enum SecondLine {
+        allow,
+        reject
+    }
+
+    enum PartialLogin {
+        reject,
+        admit
+    }
+
+    /** A write without a policy keeps the stored one, so {@code --replace} has to name the defaults. */
+    private static final Isp DEFAULTS = Isp.newBuilder()
+            .setSecondLine(SecondLine.allow.name())
+            .setPartialLogin(PartialLogin.reject.name())
+            .build();
+
+    @Command(name = "list", description = "All ISPs.")
+    static final class ListAll implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Mixin
+        FreshnessOptions freshness = new FreshnessOptions();
+
+        @Override
+        public Integer call() {
+            ListIspsRequest request = ListIspsRequest.newBuilder()
+                    .setConsistency(freshness.consistency())
+                    .build();
+            ListIspsResponse response = server.call(client -> client.catalogue().listIsps(request));
+            if (server.json()) {
+                server.show(response);
+            } else if (response.getIspsCount() == 0) {
+                server.print("no ISPs yet; write one: nexus isp set acme --realm acme.example --pool homes");
+            } else {
+                Table table =
+                        new Table("ISP", "NAME", "REALM", "POOLS", "DNS", "REVISION", "SECOND LINE", "PARTIAL LOGIN");
+                for (Isp isp : response.getIspsList()) {
+                    table.row(
+                            isp.getId(),
+                            isp.getName(),
+                            isp.getRealm(),
+                            String.join(", ", isp.getPoolsList()),
+                            String.join(", ", isp.getDnsList()),
+                            isp.getRevision(),
+                            secondLine(isp),
+                            partialLogin(isp));
+                }
+                server.show(table);
+            }
+            return 0;
+        }
+    }
+
+    @Command(name = "show", description = "One ISP, as the node that answers knows it.")
+    static final class Show implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Parameters(paramLabel = "ISP", description = "ISP id")
+        String id = "";
+
+        @Mixin
+        FreshnessOptions freshness = new FreshnessOptions();
+
+        @Override
+        public Integer call() {
+            GetIspRequest request = GetIspRequest.newBuilder()
+                    .setId(id)
+                    .setConsistency(freshness.consistency())
+                    .build();
+            GetIspResponse response = server.call(client -> client.catalogue().getIsp(request));
+            if (server.json()) {
+                server.show(response);
+            } else {
+                AsOf asOf = response.getAsOf();
+                String age =
+                        asOf.getStalenessMs() < 0 ? "of unknown age" : "at most " + asOf.getStalenessMs() + " ms old";
+                server.show(table(response.getIsp())
+                        .row("as of", "position " + asOf.getIncarnation() + "." + asOf.getSeq() + ", " + age));
+            }
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Write an ISP: what is given here, and what it had otherwise.",
+                "Lists are replaced as a whole; '' empties them."
+            })
+    static final class Set implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
+        @Parameters(paramLabel = "ISP", description = "ISP id")
+        String id = "";
+
+        @Option(names = "--name", paramLabel = "TEXT", description = "for people")
+        @Nullable
+        String name;
+
+        @Option(names = "--realm", paramLabel = "REALM", description = "what follows the @ of its user names")
+        @Nullable
+        String realm;
+
+        @Option(names = "--pool", split = ",", paramLabel = "POOL", description = "pools and groups, by preference")
+        @Nullable
+        List<String> pools;
+
+        @Option(names = "--dns", split = ",", paramLabel = "ADDRESS", description = "name servers")
+        @Nullable
+        List<String> dns;
+
+        @Option(names = "--radius", paramLabel = "NAME=VALUE", description = "RADIUS attributes of its replies")
+        @Nullable
+        Map<String, String> radius;
+
+        @Option(
+                names = "--second-line",
+                paramLabel = "POLICY",
+                description =
+                        "a second line under one user name: allow (default) gives it another address, reject refuses it")
+        @Nullable
+        SecondLine secondLine;
+
+        @Option(
+                names = "--partial-login",
+                paramLabel = "POLICY",
+                description = "a login that gets only some of its address families: reject (default) or admit")
+        @Nullable
+        PartialLogin partialLogin;
+
+        @Option(names = "--replace", description = "keep nothing of what it had")
+        boolean replace;
+
+        @Option(names = "--if-revision", paramLabel = "N", description = "only if it has this one; 0: if there is none")
+        @Nullable
+        Integer ifRevision;
+
+        @Override
+        public Integer call() {
+            Isp before = replace ? DEFAULTS : known();
+            Isp.Builder isp = before.toBuilder().setId(id);
+            if (name != null) {
+                isp.setName(name);
+            }
+            if (realm != null) {
+                isp.setRealm(realm);
+            }
+            if (pools != null) {
+                isp.clearPools().addAllPools(present(pools));
+            }
+            if (dns != null) {
+                isp.clearDns().addAllDns(present(dns));
+            }
+            if (radius != null) {
+                isp.clearRadiusAttributes().putAllRadiusAttributes(new LinkedHashMap<>(radius));
+            }
+            if (secondLine != null) {
+                isp.setSecondLine(secondLine.name());
+            }
+            if (partialLogin != null) {
+                isp.setPartialLogin(partialLogin.name());
+            }
+            PutIspRequest.Builder request = PutIspRequest.newBuilder().setIsp(isp);
+            if (ifRevision != null) {
+                request.setIfRevision(ifRevision);
+            } else if (!replace) {
+                request.setIfRevision(before.getRevision()); // nobody's change is lost between reading and writing
+            }
+            PutIspResponse response = server.call(client -> client.catalogue().putIsp(requestId.on(request.build())));
+            boolean needsPolicies = secondLine == SecondLine.reject || partialLogin == PartialLogin.admit;
+            if (needsPolicies && response.getIsp().getSecondLine().isEmpty()) {
+                throw new CommandFailure(
+                        ExitCode.REFUSED,
+                        "the node runs an older version and wrote ISP " + id
+                                + " without its login policy: finish the upgrade first");
+            }
+            if (server.json()) {
+                server.show(response);
+            } else {
+                server.show(table(response.getIsp()).row("token", response.getToken()));
+            }
+            return 0;
+        }
+
+        private Isp known() {
+            ListIspsResponse all = server.call(client -> client.catalogue().listIsps());
+            return all.getIspsList().stream()
+                    .filter(isp -> isp.getId().equals(id))
+                    .findFirst()
+                    .orElse(Isp.getDefaultInstance());
+        }
+    }
+
+    @Command(name = "delete", description = "Delete an ISP. Its pools stay.")
+    static final class Delete implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Mixin
+        RequestIdOption requestId = new RequestIdOption();
+
+        @Parameters(paramLabel = "ISP", description = "ISP id")
+        String id = "";
+
+        @Option(names = "--if-revision", paramLabel = "N", description = "only if it has this revision")
+        @Nullable
+        Integer ifRevision;
+
+        @Override
+        public Integer call() {
+            DeleteIspRequest.Builder request = DeleteIspRequest.newBuilder().setId(id);
+            if (ifRevision != null) {
+                request.setIfRevision(ifRevision);
+            }
+            var response = server.call(client -> client.catalogue().deleteIsp(requestId.on(request.build())));
+            if (server.json()) {
+                server.show(response);
+            } else {
+                server.print("deleted " + id + ", token " + response.getToken());
+            }
+            return 0;
+        }
+    }
+
+    private static List<String> present(List<String> values) {
+        return values.stream().filter(value -> !value.isBlank()).toList();
+    }
+
+    /** An older node sends no policies, and applies the defaults. */
+    private static String secondLine(Isp isp) {
+        return (isp.getSecondLine().isEmpty() ? DEFAULTS : isp).getSecondLine();
+    }
+
+    private static String partialLogin(Isp isp) {
+        return (isp.getPartialLogin().isEmpty() ? DEFAULTS : isp).getPartialLogin();
+    }
+
+    private static Table table(Isp isp) {
+        Table table = new Table("ISP", isp.getId())
+                .row("name", isp.getName().isEmpty() ? "-" : isp.getName())
+                .row("realm", isp.getRealm().isEmpty() ? "-" : isp.getRealm())
+                .row("pools", isp.getPoolsCount() == 0 ? "-" : String.join(", ", isp.getPoolsList()))
+                .row("dns", isp.getDnsCount() == 0 ? "-" : String.join(", ", isp.getDnsList()))
+                .row("second line", secondLine(isp))
+                .row("partial login", partialLogin(isp))
+                .row("revision", isp.getRevision());
+        isp.getRadiusAttributesMap().forEach((name, value) -> table.row("radius " + name, value));
+        return table;
+    }
+}

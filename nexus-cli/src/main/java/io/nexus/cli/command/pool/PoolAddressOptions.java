@@ -1,0 +1,103 @@
+package io.nexus.cli.command.pool;
+
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.output.Table;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code pool create} and {@code pool update} for ranges, PPP pools and the RADIUS attribute. */
+final class PoolAddressOptions {
+    @Option(
+            names = "--range",
+            paramLabel = "FIRST-LAST",
+            description = "exactly these addresses: 10.0.0.10-10.0.3.200; --cidr may name their subnet")
+    @Nullable
+    String range;
+
+    @Option(
+            names = "--all-addresses",
+            negatable = true,
+            description = "for PPP: withhold no network, broadcast or implied gateway address")
+    @Nullable
+    Boolean allAddresses;
+
+    @Option(
+            names = "--radius-attribute",
+            paramLabel = "NAME",
+            description = "Framed-IP-Address, Framed-IPv6-Address, Framed-IPv6-Prefix or Delegated-IPv6-Prefix;"
+                    + " '' for the default, which depends on the prefix length")
+    @Nullable
+    String radiusAttribute;
+
+    PoolSpec.Builder putTo(PoolSpec.Builder spec) {
+        if (range != null) {
+            spec.setRange(range);
+        }
+        if (allAddresses != null) {
+            spec.setAllAddresses(allAddresses);
+        }
+        return radiusAttribute == null ? spec : spec.setRadiusAttribute(radiusAttribute);
+    }
+
+    /** The names of the fields that were given. */
+    List<String> given() {
+        List<String> fields = new ArrayList<>();
+        if (range != null) {
+            fields.add("range");
+        }
+        if (allAddresses != null) {
+            fields.add("all_addresses");
+        }
+        if (radiusAttribute != null) {
+            fields.add("radius_attribute");
+        }
+        return fields;
+    }
+
+    /** A level-0 build skips protobuf fields that it does not know, and creates the pool without them. */
+    static void requireApplied(PoolSpec asked, PoolSpec created) {
+        if ((!asked.getRange().isEmpty() && created.getRange().isEmpty())
+                || (asked.getAllAddresses() && !created.getAllAddresses())
+                || (!asked.getRadiusAttribute().isEmpty()
+                        && created.getRadiusAttribute().isEmpty())) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "the node runs an older version and created pool " + created.getId() + " without --range,"
+                            + " --all-addresses and --radius-attribute: delete the pool and finish the upgrade first");
+        }
+    }
+
+    /** The gateway, or for an IPv4 range without one, the address that a BNG derives from the subnet. */
+    static String gateway(PoolSpec spec) {
+        if (!spec.getGateway().isEmpty()) {
+            return spec.getGateway();
+        }
+        Prefix subnet = AddressText.parsePrefix(spec.getCidr()).get();
+        if (spec.getRange().isEmpty() || spec.getAllAddresses() || !subnet.hasNetworkAddress()) {
+            return "-";
+        }
+        Prefix firstHost = new Prefix(Family.IPV4, 0, subnet.lo() + 1, Family.IPV4.bits());
+        return "- (a BNG that uses the HTTP API assumes " + firstHost.address() + ")";
+    }
+
+    static void show(PoolSpec spec, Table table) {
+        if (spec.getAllAddresses()) {
+            table.row("all addresses", "yes");
+        }
+        Family family = AddressText.parsePrefix(spec.getCidr()).get().family();
+        table.row(
+                "radius",
+                spec.getRadiusAttribute().isEmpty()
+                        ? RadiusAttribute.defaultFor(family, spec.getPrefixLength())
+                                        .text() + " (default)"
+                        : spec.getRadiusAttribute());
+    }
+}

@@ -1,0 +1,79 @@
+package io.nexus.cli.command.record;
+
+import com.google.protobuf.Message;
+import io.nexus.api.client.NexusRecords;
+import io.nexus.api.v1.DeleteRecordResponse;
+import io.nexus.api.v1.Device;
+import io.nexus.api.v1.ListDevicesResponse;
+import io.nexus.api.v1.ListRecordsRequest;
+import io.nexus.api.v1.ListSessionsResponse;
+import io.nexus.api.v1.ListSubscribersResponse;
+import io.nexus.api.v1.SubscriberConfig;
+import io.nexus.api.v1.SubscriberSession;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One kind of record, as its commands see it.
+ *
+ * @param blank a record without fields
+ * @param columns fields that a list shows, besides id and version
+ * @param get by id
+ */
+record RecordType<R extends Message>(
+        String word,
+        R blank,
+        List<String> columns,
+        Read<String, R> get,
+        Write<R, R> put,
+        Write<String, DeleteRecordResponse> delete,
+        Read<ListRecordsRequest, Message> list) {
+
+    static final RecordType<SubscriberConfig> SUBSCRIBER = new RecordType<>(
+            "subscriber",
+            SubscriberConfig.getDefaultInstance(),
+            List.of("name", "service_plan", "isp_id", "circuit_id", "status"),
+            NexusRecords::getSubscriber,
+            NexusRecords::putSubscriber,
+            NexusRecords::deleteSubscriber,
+            (records, request) -> records.listSubscribers(request).thenApply(Message.class::cast));
+
+    static final RecordType<SubscriberSession> SESSION = new RecordType<>(
+            "session",
+            SubscriberSession.getDefaultInstance(),
+            List.of("bng_id", "ip", "mac", "state"),
+            NexusRecords::getSession,
+            NexusRecords::putSession,
+            NexusRecords::deleteSession,
+            (records, request) -> records.listSessions(request).thenApply(Message.class::cast));
+
+    static final RecordType<Device> DEVICE = new RecordType<>(
+            "device",
+            Device.getDefaultInstance(),
+            List.of("serial", "mac", "model", "site", "firmware", "state"),
+            NexusRecords::getDevice,
+            NexusRecords::putDevice,
+            NexusRecords::deleteDevice,
+            (records, request) -> records.listDevices(request).thenApply(Message.class::cast));
+
+    @FunctionalInterface
+    interface Read<Q, A> {
+        CompletableFuture<A> send(NexusRecords records, Q request);
+    }
+
+    @FunctionalInterface
+    interface Write<Q, A> {
+        CompletableFuture<A> send(NexusRecords records, Q what, String ifMatch);
+    }
+
+    /** The records of a list's answer. */
+    static List<? extends Message> items(Message answer) {
+        if (answer instanceof ListSubscribersResponse subscribers) {
+            return subscribers.getSubscribersList();
+        }
+        if (answer instanceof ListSessionsResponse sessions) {
+            return sessions.getSessionsList();
+        }
+        return ((ListDevicesResponse) answer).getDevicesList();
+    }
+}

@@ -1,0 +1,53 @@
+package io.nexus.cli.common;
+
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.client.call.Failure;
+
+/** What the {@code nexus} command returns to the shell; documented in {@code docs/reference/cli.md}. */
+public enum ExitCode {
+    OK(0, "success"),
+    FAILED(1, "unexpected error; bench: an incorrect response, or a phase without responses"),
+    USAGE(2, "invalid command line or configuration"),
+    NOT_FOUND(3, "no such pool, allocation, address or record"),
+    REFUSED(4, "rejected by the cluster; import, restore: conflicts; serve: port in use"),
+    UNAVAILABLE(5, "no node could serve the request; retry later"),
+    UNKNOWN(6, "outcome unknown; retry with the printed --request-id"),
+    STORAGE(7, "serve: the node stopped after a storage failure"),
+    VIOLATED(8, "verify: an invariant is violated");
+
+    private final int code;
+    private final String meaning;
+
+    ExitCode(int code, String meaning) {
+        this.code = code;
+        this.meaning = meaning;
+    }
+
+    public int code() {
+        return code;
+    }
+
+    public String meaning() {
+        return meaning;
+    }
+
+    public static ExitCode of(NexusClientException failure) {
+        if (failure.kind() == Failure.Kind.UNKNOWN) {
+            return UNKNOWN;
+        }
+        return switch (failure.code()) {
+            case OK -> OK;
+            case INVALID_ARGUMENT -> USAGE;
+            case NOT_FOUND -> NOT_FOUND;
+            case ALREADY_EXISTS,
+                    FAILED_PRECONDITION,
+                    RESOURCE_EXHAUSTED,
+                    ABORTED,
+                    OUT_OF_RANGE,
+                    PERMISSION_DENIED,
+                    UNAUTHENTICATED -> REFUSED;
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> UNAVAILABLE;
+            case INTERNAL, UNKNOWN, UNIMPLEMENTED, DATA_LOSS -> FAILED;
+        };
+    }
+}

@@ -1,0 +1,238 @@
+package io.nexus.cli.local;
+
+import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.ExitCode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node as a process of its own, started by the launcher that people use. Its process id is kept in its directory,
+ * so that a later command finds it again. One thread.
+ */
+public final class NodeProcess {
+    private static final long STOP_SECONDS = 40;
+    private static final String LOOPBACK = "127.0.0.1:";
+    /** Nodes that are started here share this machine, mostly three of them: below so many cores they compile quickly. */
+    private static final int CORES_FOR_ALL = 6;
+
+    private static final String COMPILER = "NEXUS_COMPILER";
+
+    private final String name;
+    private final Path dir;
+    private final List<String> command;
+    private final Map<String, String> environment;
+    private final String grpcAddress;
+    private final String httpAddress;
+    private @Nullable Process started;
+
+    /**
+     * @param basePort of four ports in a row: gRPC, HTTP, peers, Raft
+     * @param peerPorts the peer ports of all nodes of the cluster, this one included
+     */
+    public NodeProcess(
+            String name, Path dir, int basePort, List<Integer> peerPorts, Path launcher, Map<String, String> extra) {
+        this(
+                name,
+                dir,
+                List.of(launcher.toString()),
+                onLoopback(name, dir, basePort, peerPorts, extra),
+                LOOPBACK + basePort,
+                LOOPBACK + (basePort + 1));
+    }
+
+    /**
+     * @param command starts the launcher; the process must become the node's
+     * @param environment the whole configuration of the node, as variables
+     * @param grpcAddress where clients reach it
+     */
+    public NodeProcess(
+            String name,
+            Path dir,
+            List<String> command,
+            Map<String, String> environment,
+            String grpcAddress,
+            String httpAddress) {
+        this.name = name;
+        this.dir = dir;
+        this.command = List.copyOf(command);
+        this.environment = Map.copyOf(environment);
+        this.grpcAddress = grpcAddress;
+        this.httpAddress = httpAddress;
+    }
+
+    private static Map<String, String> onLoopback(
+            String name, Path dir, int basePort, List<Integer> peerPorts, Map<String, String> extra) {
+        Map<String, String> environment = new TreeMap<>(extra);
+        environment.put("NEXUS_PEER_ID", name);
+        environment.put("NEXUS_DATA_DIR", dir.resolve("data").toString());
+        environment.put("NEXUS_GRPC_ADDR", LOOPBACK + basePort);
+        environment.put("NEXUS_HTTP_ADDR", LOOPBACK + (basePort + 1));
+        environment.put("NEXUS_PEER_ADDR", LOOPBACK + (basePort + 2));
+        environment.put("NEXUS_RAFT_ADDR", LOOPBACK + (basePort + 3));
+        environment.put(
+                "NEXUS_PEERS",
+                String.join(",", peerPorts.stream().map(port -> LOOPBACK + port).toList()));
+        return environment;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Path dir() {
+        return dir;
+    }
+
+    public Path log() {
+        return dir.resolve("nexus.log");
+    }
+
+    public String grpcAddress() {
+        return grpcAddress;
+    }
+
+    public String httpAddress() {
+        return httpAddress;
+    }
+
+    /** Starts the process; does not wait until it serves. */
+    public void start() {
+        if (running()) {
+            throw new CommandFailure(ExitCode.REFUSED, name + " runs already, process " + pid().orElseThrow());
+        }
+        try {
+            Files.createDirectories(dir);
+            List<String> serve = new ArrayList<>(command);
+            serve.add("serve");
+            ProcessBuilder builder = new ProcessBuilder(serve);
+            builder.environment().keySet().removeIf(key -> key.startsWith("NEXUS_") && !key.equals(COMPILER));
+            if (Runtime.getRuntime().availableProcessors() < CORES_FOR_ALL) {
+                builder.environment().putIfAbsent(COMPILER, "quick");
+            }
+            builder.environment().putAll(environment);
+            builder.directory(dir.toFile());
+            builder.redirectErrorStream(true);
+            builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+            builder.redirectInput(
+                    ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
+            Process process = builder.start();
+            started = process;
+            Files.writeString(pidFile(), Long.toString(process.pid()));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot start " + name, e);
+        }
+    }
+
+    /** The process that the pid file names, if it is still one of ours. */
+    public Optional<ProcessHandle> handle() {
+        return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(NodeProcess::isNexus);
+    }
+
+    public boolean running() {
+        return handle().isPresent();
+    }
+
+    public Optional<Long> pid() {
+        try {
+            return Files.exists(pidFile())
+                    ? Optional.of(Long.valueOf(Files.readString(pidFile()).strip()))
+                    : Optional.empty();
+        } catch (IOException | NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** SIGKILL, and waits until the process is gone. */
+    public void kill() {
+        handle().ifPresent(process -> {
+            process.destroyForcibly();
+            await(process, 10);
+        });
+    }
+
+    /** SIGTERM, and waits for the orderly stop; SIGKILL if it takes too long. */
+    public boolean stop() {
+        Optional<ProcessHandle> process = handle();
+        if (process.isEmpty()) {
+            return true;
+        }
+        process.get().destroy();
+        boolean orderly = await(process.get(), STOP_SECONDS);
+        if (!orderly) {
+            kill();
+        }
+        return orderly;
+    }
+
+    /** Of the process that this object started last; empty while it runs. */
+    public OptionalInt exitCode() {
+        Process process = started;
+        return process == null || process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
+    }
+
+    /** Sends SIGTERM without waiting. */
+    public void terminate() {
+        handle().ifPresent(ProcessHandle::destroy);
+    }
+
+    public boolean awaitExit(long seconds) {
+        return handle().map(process -> await(process, seconds)).orElse(true);
+    }
+
+    /** SIGSTOP: the process stands still, its connections stay open. */
+    public void pause() {
+        signal("STOP");
+    }
+
+    /** SIGCONT. */
+    public void resume() {
+        signal("CONT");
+    }
+
+    private void signal(String signal) {
+        long pid = handle().orElseThrow(() -> new IllegalStateException(name + " does not run"))
+                .pid();
+        try {
+            Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(pid)).start();
+            if (kill.waitFor() != 0) {
+                throw new IllegalStateException("cannot send SIG" + signal + " to " + name);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+
+    private static boolean await(ProcessHandle process, long seconds) {
+        try {
+            process.onExit().get(seconds, TimeUnit.SECONDS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
+            return false;
+        }
+    }
+
+    /** A process id may have been given to a stranger since: never signal one that is not a node. */
+    private static boolean isNexus(ProcessHandle process) {
+        return process.info().commandLine().map(line -> line.contains("nexus")).orElse(true);
+    }
+
+    private Path pidFile() {
+        return dir.resolve("pid");
+    }
+}
