@@ -2,7 +2,7 @@ package io.nexus.cli;
 
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.call.Failure;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Version;
 import io.nexus.cli.output.Colors;
@@ -79,7 +79,7 @@ public final class NexusCommand {
             err.flush();
             return code.code();
         }
-        if (failure instanceof CommandFailure stopped) {
+        if (failure instanceof CommandException stopped) {
             err.println(Colors.detect().red("error: ") + stopped.getMessage());
             err.flush();
             return stopped.code().code();

@@ -1,8 +1,8 @@
 package io.nexus.api.cluster;
 
-import io.nexus.api.raft.GroupView;
-import io.nexus.api.raft.GroupView.Condition;
-import io.nexus.api.raft.GroupView.GroupState;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.RaftGroupView.Condition;
+import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.function.IntPredicate;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param intact false for a segment whose copy here is suspect or being replaced
  * @param nanos {@link System#nanoTime}
  */
-public record LocalState(String selfId, GroupView groups, NodeStore store, IntPredicate intact, LongSupplier nanos) {
+public record LocalState(String selfId, RaftGroupView groups, NodeStore store, IntPredicate intact, LongSupplier nanos) {
     public @Nullable Position position(int segment) {
         return store.segment(segment).position();
     }

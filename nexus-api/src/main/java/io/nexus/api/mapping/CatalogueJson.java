@@ -1,7 +1,7 @@
 package io.nexus.api.mapping;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.service.pool.GroupService.GroupView;
+import io.nexus.api.service.pool.PoolGroupService.GroupView;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.nexus.api.mapping;
 
-import io.nexus.api.service.pool.GroupService;
-import io.nexus.api.service.pool.GroupService.GroupView;
+import io.nexus.api.service.pool.PoolGroupService;
+import io.nexus.api.service.pool.PoolGroupService.GroupView;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.api.v1.Group;
@@ -21,7 +21,7 @@ public final class CatalogueMapper {
                 .build();
     }
 
-    public static Group written(GroupService.Written written) {
+    public static Group written(PoolGroupService.Written written) {
         return group(written.group()).toBuilder()
                 .setToken(written.token().encode())
                 .build();

@@ -1,10 +1,10 @@
 package io.nexus.api.mapping;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.Outlook;
+import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.history.ReservedTime;
-import io.nexus.api.service.history.Tenure;
+import io.nexus.api.service.history.ReservationPeriod;
+import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.UnitView;
 import io.nexus.api.service.lookup.LookupService.Explained;
 import io.nexus.api.service.lookup.LookupService.WhoHad;
@@ -53,7 +53,7 @@ public final class HistoryMapper {
         return response.build();
     }
 
-    private static io.nexus.api.v1.Outlook outlook(Outlook source) {
+    private static io.nexus.api.v1.Outlook outlook(DryRunResult source) {
         io.nexus.api.v1.Outlook.Builder outlook = io.nexus.api.v1.Outlook.newBuilder()
                 .setPoolId(source.poolId())
                 .setWhy(source.why())
@@ -87,7 +87,7 @@ public final class HistoryMapper {
                 .build();
     }
 
-    private static io.nexus.api.v1.ReservedTime reserved(ReservedTime source) {
+    private static io.nexus.api.v1.ReservedTime reserved(ReservationPeriod source) {
         return io.nexus.api.v1.ReservedTime.newBuilder()
                 .setPoolId(source.poolId())
                 .setSpace(source.space())
@@ -99,7 +99,7 @@ public final class HistoryMapper {
                 .build();
     }
 
-    private static io.nexus.api.v1.Tenure tenure(Tenure source) {
+    private static io.nexus.api.v1.Tenure tenure(HistoryEntry source) {
         return io.nexus.api.v1.Tenure.newBuilder()
                 .setPoolId(source.poolId())
                 .setSpace(source.space())

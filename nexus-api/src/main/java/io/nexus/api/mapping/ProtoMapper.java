@@ -1,8 +1,8 @@
 package io.nexus.api.mapping;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.Holding;
-import io.nexus.api.service.LastMade;
+import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.LastValueCache;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.AllocationService.Released;
@@ -35,7 +35,7 @@ public final class ProtoMapper {
     private static final HexFormat DUID = HexFormat.of();
 
     /** Lookups within a millisecond share theirs. */
-    private static final LastMade<List<AsOf>, List<io.nexus.api.v1.AsOf>> AGES = new LastMade<>(ProtoMapper::asOf);
+    private static final LastValueCache<List<AsOf>, List<io.nexus.api.v1.AsOf>> AGES = new LastValueCache<>(ProtoMapper::asOf);
 
     private ProtoMapper() {}
 
@@ -206,7 +206,7 @@ public final class ProtoMapper {
         return (gateway == null ? builder : builder.setGateway(gateway.address())).build();
     }
 
-    public static Allocation allocation(Holding holding) {
+    public static Allocation allocation(AllocationView holding) {
         io.nexus.statemachine.model.Allocation source = holding.allocation();
         Allocation.Builder allocation = Allocation.newBuilder()
                 .setPoolId(source.poolId())

@@ -1,6 +1,6 @@
 package io.nexus.api.mapping;
 
-import io.nexus.api.service.allocation.GatewayService.Released;
+import io.nexus.api.service.allocation.BngReleaseService.Released;
 import io.nexus.api.service.query.AllocationFilter;
 import io.nexus.api.service.query.Queries.Listing;
 import io.nexus.api.v1.ListAllocationsRequest;

@@ -4,30 +4,30 @@ import io.grpc.BindableService;
 import io.nexus.api.admin.audit.Verifications;
 import io.nexus.api.admin.backup.BackupEndpoint;
 import io.nexus.api.admin.backup.RestoreEndpoint;
-import io.nexus.api.admin.backup.Restoring;
-import io.nexus.api.admin.backup.RestoringCatalogue;
-import io.nexus.api.admin.backup.RestoringRecords;
+import io.nexus.api.admin.backup.PoolRestorer;
+import io.nexus.api.admin.backup.CatalogueRestorer;
+import io.nexus.api.admin.backup.RecordRestorer;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.allocation.ClaimSweep;
-import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.allocation.BindingSweeper;
+import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.lookup.GroupReader;
+import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.CatalogueServices;
-import io.nexus.api.service.pool.GroupService;
+import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.IspService;
-import io.nexus.api.service.pool.LonePools;
+import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
-import io.nexus.api.service.pool.ShrinkWatch;
-import io.nexus.api.service.pool.ThresholdNews;
+import io.nexus.api.service.pool.ShrinkMonitor;
+import io.nexus.api.service.pool.UtilizationAlerts;
 import io.nexus.api.service.query.Queries;
-import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.status.ClusterGauges;
@@ -78,23 +78,23 @@ final class Endpoints implements AutoCloseable {
     private static final int GROUP_THREADS = 2;
 
     private final LookupThreads groupThreads = new LookupThreads(GROUP_THREADS);
-    private final ClaimSweep claimSweep;
-    private final ShrinkWatch shrinkWatch;
+    private final BindingSweeper claimSweep;
+    private final ShrinkMonitor shrinkWatch;
     private final int segments;
     private final LookupThreads keyspaceThreads = new LookupThreads(KEYSPACE_THREADS);
 
-    Endpoints(NodeBase base, LatePorts ports, Readiness readiness, String version) {
+    Endpoints(NodeBase base, StartupGate ports, Readiness readiness, String version) {
         CommandIds ids = new CommandIds();
         PoolFinder finder = new PoolFinder(base.pools(), ports.router(), ids, System::nanoTime);
         CatalogueDirectory further = base.pools().further();
-        GroupFinder groupFinder = new GroupFinder(further, finder, ports.router(), ids, System::nanoTime);
+        PoolGroupFinder groupFinder = new PoolGroupFinder(further, finder, ports.router(), ids, System::nanoTime);
         LookupService lookups = new LookupService(
                 ports.lookups(), groupFinder, base.pools(), base.identity().nodeId());
-        GroupReader groupReader = new GroupReader(base.store(), base.pools(), groupThreads);
+        PoolGroupReader groupReader = new PoolGroupReader(base.store(), base.pools(), groupThreads);
         AllocationService allocations = new AllocationService(new AllocationService.Ports(
                 finder, groupFinder, groupReader, ports.router(), ids, ports.lookups(), base.meters()));
         this.segments = base.setup().segmentsMax();
-        this.claimSweep = new ClaimSweep(
+        this.claimSweep = new BindingSweeper(
                 base.store(),
                 base.pools(),
                 ports.groups(),
@@ -102,10 +102,10 @@ final class Endpoints implements AutoCloseable {
                 ids,
                 base.identity().nodeId());
         int replication = base.setup().config().hashring().replication();
-        LonePools lone = new LonePools(ports.cluster(), replication);
-        CopyAges ages = new CopyAges(base.store(), ports.cluster(), ports.groups(), ports.lookups());
+        SingleReplicaPools lone = new SingleReplicaPools(ports.cluster(), replication);
+        ReplicaFreshness ages = new ReplicaFreshness(base.store(), ports.cluster(), ports.groups(), ports.lookups());
         PoolService pools = new PoolService(base.pools(), finder, ports.router(), ids, ages, lone, ports.lookups());
-        this.shrinkWatch = new ShrinkWatch(
+        this.shrinkWatch = new ShrinkMonitor(
                 base.store(),
                 base.pools(),
                 ports.groups(),
@@ -113,7 +113,7 @@ final class Endpoints implements AutoCloseable {
                 pools.leaving(),
                 base.identity().nodeId());
         CatalogueServices catalogue = new CatalogueServices(
-                new GroupService(further, base.pools(), ages, groupFinder, ports.router(), ids),
+                new PoolGroupService(further, base.pools(), ages, groupFinder, ports.router(), ids),
                 new IspService(further, ages, ports.router(), ids),
                 ages);
         ClusterService cluster = new ClusterService(
@@ -145,14 +145,14 @@ final class Endpoints implements AutoCloseable {
         Keyspace keyspace = new Keyspace(subtrees(base, cluster), ages, keyspaceThreads);
         Queries queries =
                 new Queries(ages, base.pools(), further, ports.clockAtHand(InstantSource.system()), keyspaceThreads);
-        GatewayService gateways = new GatewayService(base.pools(), groupFinder, finder, ports.router(), ids);
+        BngReleaseService gateways = new BngReleaseService(base.pools(), groupFinder, finder, ports.router(), ids);
         backups = new BackupEndpoint(base.store(), ports.cluster(), ports.intact(), base.records());
         RestoreEndpoint restores = new RestoreEndpoint(
-                new Restoring(finder, ports.router(), ids, lone),
-                new RestoringCatalogue(groupFinder, finder, ports.router(), ids, groupReader),
-                new RestoringRecords(base.records(), ports.router(), ids, recordThreads));
-        ThresholdNews thresholds =
-                new ThresholdNews(base.meters(), ports.groups(), base.identity().nodeId());
+                new PoolRestorer(finder, ports.router(), ids, lone),
+                new CatalogueRestorer(groupFinder, finder, ports.router(), ids, groupReader),
+                new RecordRestorer(base.records(), ports.router(), ids, recordThreads));
+        UtilizationAlerts thresholds =
+                new UtilizationAlerts(base.meters(), ports.groups(), base.identity().nodeId());
         thresholds.register(base.pools());
         base.pools().onCrossing(thresholds);
         List<BindableService> services = List.of(

@@ -3,16 +3,16 @@ package io.nexus.api.node;
 import io.nexus.api.admin.audit.AuditEndpoint;
 import io.nexus.api.admin.audit.AuditMetrics;
 import io.nexus.api.admin.recovery.RecoveryEndpoint;
-import io.nexus.api.admin.recovery.RecoveryKeeper;
+import io.nexus.api.admin.recovery.IncarnationReconciler;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.cluster.ClusterThreads;
-import io.nexus.api.cluster.bootstrap.Entrance;
-import io.nexus.api.cluster.bootstrap.JoinRefused;
+import io.nexus.api.cluster.bootstrap.BootstrapService;
+import io.nexus.api.cluster.bootstrap.JoinRefusedException;
 import io.nexus.api.cluster.bootstrap.PeerServer;
 import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DiskMarks;
-import io.nexus.api.cluster.identity.IdentityRefused;
-import io.nexus.api.cluster.identity.JoinOrderFile;
+import io.nexus.api.cluster.identity.DataDirectoryException;
+import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.config.HostPort;
@@ -21,12 +21,12 @@ import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.ProcessMetrics;
-import io.nexus.api.raft.log.TermsOnDisk;
+import io.nexus.api.raft.log.PersistedTerms;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.api.raft.transport.RaftPort;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;
-import io.nexus.api.replication.records.RecordScrub;
+import io.nexus.api.replication.records.RecordScrubber;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.watch.WatchHub;
@@ -77,7 +77,7 @@ public final class NexusNode implements AutoCloseable {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
     private @Nullable NodeReadiness readiness;
-    private volatile @Nullable RecordScrub scrub;
+    private volatile @Nullable RecordScrubber scrub;
     private volatile @Nullable Endpoints endpoints;
     private volatile @Nullable RunningNode running;
     private volatile boolean closing;
@@ -96,14 +96,14 @@ public final class NexusNode implements AutoCloseable {
                 .with(FeedMetrics.HELP)
                 .with(PlacementMetrics.HELP)
                 .with(RecordMetrics.HELP)
-                .with(RecoveryKeeper.HELP)
+                .with(IncarnationReconciler.HELP)
                 .with(AuditMetrics.HELP));
     }
 
     /**
      * Opens the data directory and listens; goes on to enter the cluster in the background. After a failure call close.
      *
-     * @throws io.nexus.api.cluster.identity.IdentityRefused if this process must not start on the data directory
+     * @throws io.nexus.api.cluster.identity.DataDirectoryException if this process must not start on the data directory
      * @throws java.io.UncheckedIOException if the data directory cannot be read or written
      * @throws io.nexus.statemachine.storage.StorageFailure if the store cannot be opened
      * @throws IOException if an address is taken
@@ -121,12 +121,12 @@ public final class NexusNode implements AutoCloseable {
                 failure -> fatal.fatal("The store could not be synced to disk.", failure)));
         StorePoolDirectory pools = new StorePoolDirectory(store, setup.segmentsMax());
         pools.start();
-        LatePorts ports = new LatePorts(
+        StartupGate ports = new StartupGate(
                 setup.self(identity.nodeId()),
                 setup.segments(),
                 setup.hardSettings().virtualNodes());
         Records records = keep(openRecords(directory, identity, ports.clockAtHand(InstantSource.system())));
-        scrub = keep(new RecordScrub(
+        scrub = keep(new RecordScrubber(
                 records,
                 new RecordMetrics(meters),
                 setup.config().clset().scrubInterval(),
@@ -134,9 +134,9 @@ public final class NexusNode implements AutoCloseable {
         scrub.start();
         ClusterThreads threads = keep(new ClusterThreads());
         DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
-        Entrance entrance = keep(new Entrance(identity, setup.terms(), threads, marks));
-        entrance.order(setup.config().hashring().replication(), new JoinOrderFile(directory.root()));
-        entrance.guard(() -> TermsOnDisk.read(directory.raft()));
+        BootstrapService entrance = keep(new BootstrapService(identity, setup.terms(), threads, marks));
+        entrance.order(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
+        entrance.guard(() -> PersistedTerms.read(directory.raft()));
         entrance.outdated().thenAccept(this::refuse);
         WatchHub changes = new WatchHub(setup.segments() + 1, store, pools, setup.watchWindowBytes());
         changes.start();
@@ -208,18 +208,18 @@ public final class NexusNode implements AutoCloseable {
 
     private void enter(
             NodeBase base,
-            LatePorts ports,
+            StartupGate ports,
             PeerServer peerServer,
             @Nullable ClusterPlan plan,
             @Nullable Throwable failure) {
         if (closing) {
             return;
         }
-        if (failure instanceof IdentityRefused) {
+        if (failure instanceof DataDirectoryException) {
             refuse(failure);
             return;
         }
-        if (failure instanceof JoinRefused) {
+        if (failure instanceof JoinRefusedException) {
             fatal.fatal("The cluster does not take this node in: " + failure.getMessage() + '.', failure);
             return;
         }
@@ -248,7 +248,7 @@ public final class NexusNode implements AutoCloseable {
 
     private List<String> warnings() {
         RunningNode node = running;
-        RecordScrub reader = scrub;
+        RecordScrubber reader = scrub;
         return Stream.concat(
                         node == null ? Stream.empty() : node.warnings().stream(),
                         reader == null ? Stream.empty() : reader.warnings().stream())

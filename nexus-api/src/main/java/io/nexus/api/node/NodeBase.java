@@ -3,7 +3,7 @@ package io.nexus.api.node;
 import io.nexus.api.admin.audit.AuditEndpoint;
 import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.cluster.ClusterThreads;
-import io.nexus.api.cluster.bootstrap.Entrance;
+import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.replication.records.Records;
@@ -29,7 +29,7 @@ record NodeBase(
         List<Subtree> plugged,
         Watches watches,
         AuditEndpoint audits,
-        Entrance entrance,
+        BootstrapService entrance,
         ClusterThreads threads,
         Meters meters,
         RecoveryEndpoint recovery) {}

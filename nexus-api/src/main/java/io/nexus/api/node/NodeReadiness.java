@@ -1,7 +1,7 @@
 package io.nexus.api.node;
 
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.Readiness;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.util.ArrayList;
@@ -16,9 +16,9 @@ import java.util.function.Supplier;
  * ready to answer lookups. Lone segments do not count: their one node may be away for long, and nobody else waits for it.
  */
 final class NodeReadiness implements Readiness {
-    private final LatePorts ports;
+    private final StartupGate ports;
     private final ClusterView cluster;
-    private final GroupView groups;
+    private final RaftGroupView groups;
     private final BooleanSupplier records;
     private final Supplier<List<String>> entrance;
     private final Supplier<List<String>> membership;
@@ -28,7 +28,7 @@ final class NodeReadiness implements Readiness {
 
     /** @param records false while the others' may not have arrived */
     NodeReadiness(
-            LatePorts ports,
+            StartupGate ports,
             BooleanSupplier records,
             Supplier<List<String>> entrance,
             Supplier<List<String>> membership,
@@ -79,7 +79,7 @@ final class NodeReadiness implements Readiness {
             reasons.add("records (subscribers, sessions, devices) of other nodes have not arrived yet");
         }
         for (int segment = 0; segment < cluster.plan().groupCount(); segment++) {
-            if (groups.group(segment).condition() == GroupView.Condition.STOPPED) {
+            if (groups.group(segment).condition() == RaftGroupView.Condition.STOPPED) {
                 reasons.add("segment " + segment + " stopped on this node; its log says why");
             }
         }

@@ -1,10 +1,10 @@
 package io.nexus.api.node;
 
-import io.nexus.api.cluster.bootstrap.FoundingTerms;
+import io.nexus.api.cluster.bootstrap.BootstrapConfig;
 import io.nexus.api.cluster.clock.ClockGuard;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.identity.DataDirectory;
-import io.nexus.api.cluster.identity.HardSettings;
+import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeAddresses;
 import io.nexus.api.cluster.placement.PlacementSettings;
 import io.nexus.api.common.PeerAddresses;
@@ -36,12 +36,12 @@ record NodeSetup(NodeConfig config, String machineName) {
         return ClusterPlan.streamsMax(segments()) - 1;
     }
 
-    HardSettings hardSettings() {
-        return new HardSettings(
+    ImmutableSettings hardSettings() {
+        return new ImmutableSettings(
                 null,
                 segments(),
                 HASH_SEED,
-                HardSettings.FORMAT_VERSION,
+                ImmutableSettings.FORMAT_VERSION,
                 config.hashring().virtualNodes());
     }
 
@@ -54,11 +54,11 @@ record NodeSetup(NodeConfig config, String machineName) {
                 advertised(config.api().httpAddr()));
     }
 
-    FoundingTerms terms() {
+    BootstrapConfig terms() {
         NodeAddresses self = addresses();
         PeerAddresses peers = config.peerAddresses(machineName);
         int members = Math.min(config.hashring().replication(), peers.all().size());
-        return new FoundingTerms(self, peers, hardSettings(), members);
+        return new BootstrapConfig(self, peers, hardSettings(), members);
     }
 
     NodeEntry self(String nodeId) {
@@ -124,8 +124,8 @@ record NodeSetup(NodeConfig config, String machineName) {
         return config.limits().watchWindowBytes();
     }
 
-    Consensus.Bounds bounds() {
-        return new Consensus.Bounds(
+    RaftSubsystem.Bounds bounds() {
+        return new RaftSubsystem.Bounds(
                 config.limits().queueCommands(),
                 config.snapshots().logBytes(),
                 config.snapshots().interval());

@@ -4,12 +4,12 @@ import io.nexus.api.admin.audit.AuditMetrics;
 import io.nexus.api.admin.audit.Auditor;
 import io.nexus.api.admin.audit.ClusterAudit;
 import io.nexus.api.admin.recovery.Incarnations;
-import io.nexus.api.admin.recovery.LeftBehind;
+import io.nexus.api.admin.recovery.OrphanRecorder;
 import io.nexus.api.admin.recovery.RecoveryEndpoint;
-import io.nexus.api.admin.recovery.RecoveryKeeper;
-import io.nexus.api.admin.recovery.RecoveryPorts;
+import io.nexus.api.admin.recovery.IncarnationReconciler;
+import io.nexus.api.admin.recovery.RecoveryContext;
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.cluster.Layout;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.address.PeerChannels;
 import io.nexus.api.cluster.bootstrap.PeerServer;
@@ -21,7 +21,7 @@ import io.nexus.api.config.HostPort;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.RaftSetup;
-import io.nexus.api.raft.group.RebuiltGroups;
+import io.nexus.api.raft.group.RecoveryGroupAccess;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.PeerProgress;
@@ -36,8 +36,8 @@ import io.nexus.api.replication.source.FeedHub;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.lookup.LocalLookups;
 import io.nexus.api.service.read.LookupThreads;
-import io.nexus.api.service.read.OwnerReadEndpoint;
-import io.nexus.api.service.read.StepWaiters;
+import io.nexus.api.service.read.LeaderReadEndpoint;
+import io.nexus.api.service.read.PositionWaiters;
 import io.nexus.api.service.status.UpgradeService;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -66,20 +66,20 @@ final class RunningNode implements AutoCloseable {
     private final NodeBase base;
     private final String clusterId;
     private final FatalHandler fatal;
-    private final Layout layout;
+    private final TopologyTracker layout;
     private final Incarnations incarnations;
-    private final RecoveryPorts recovery;
-    private final RecoveryKeeper keeper;
+    private final RecoveryContext recovery;
+    private final IncarnationReconciler keeper;
     private final PeerChannels channels;
     private final ClockGuard clock;
     private final LeaseClock leaseClock;
     private final FeedHub hub;
     private final FeedListener listeners;
     private final FeedEndpoint feedEndpoint;
-    private final Consensus consensus;
-    private final Membership membership;
+    private final RaftSubsystem consensus;
+    private final MembershipSubsystem membership;
     private final FeedClient feed;
-    private final Mending mending;
+    private final RepairDispatcher mending;
     private final SegmentPuller puller;
     private final Scrubber scrubber;
     private final Auditor auditor;
@@ -96,7 +96,7 @@ final class RunningNode implements AutoCloseable {
         this.clusterId = plan.clusterId();
         this.fatal = fatal;
         String self = base.identity().nodeId();
-        layout = new Layout(
+        layout = new TopologyTracker(
                 base.identity(), base.store().segment(META), base.threads().diskExecutor());
         incarnations =
                 new Incarnations(base.store().segment(META), base.recovery().files());
@@ -107,8 +107,8 @@ final class RunningNode implements AutoCloseable {
                 new LeaseClock(clock, System::nanoTime, base.setup().clock().max(), this::latestAppliedTimestamp);
         feedMetrics = new FeedMetrics(base.meters());
         hub = new FeedHub(plan.segmentCount() + 1, base.store(), feedMetrics);
-        StepWaiters waiters = new StepWaiters(base.store(), base.setup().segmentsMax());
-        mending = new Mending(new Mending.Parts(
+        PositionWaiters waiters = new PositionWaiters(base.store(), base.setup().segmentsMax());
+        mending = new RepairDispatcher(new RepairDispatcher.Parts(
                 this::consensus,
                 this::feed,
                 hub,
@@ -118,26 +118,26 @@ final class RunningNode implements AutoCloseable {
                 hub,
                 base.pools(),
                 waiters,
-                new LayoutListener(layout),
+                new TopologyListener(layout),
                 base.changes(),
                 mending,
-                new LeftBehind(self, base.recovery().files())));
+                new OrphanRecorder(self, base.recovery().files())));
         feedEndpoint = new FeedEndpoint(hub, () -> clusterId, base.setup().fanOut());
-        consensus = new Consensus(raft(self), collaborators(), base.setup().bounds());
+        consensus = new RaftSubsystem(raft(self), collaborators(), base.setup().bounds());
         LocalState state = new LocalState(self, consensus.groups(), base.store(), mending, System::nanoTime);
-        FollowingControl following = new FollowingControl(consensus.groups(), this::feed, this::keeper, mending);
-        membership = new Membership(
-                new Membership.Base(base.identity(), layout, channels, base.entrance(), base.threads()),
+        WriterHandoff following = new WriterHandoff(consensus.groups(), this::feed, this::keeper, mending);
+        membership = new MembershipSubsystem(
+                new MembershipSubsystem.Base(base.identity(), layout, channels, base.entrance(), base.threads()),
                 state,
-                new Membership.Ports(following, consensus.router(), consensus.groups()::learnOwner, proofs, leaseClock),
+                new MembershipSubsystem.Ports(following, consensus.router(), consensus.groups()::learnOwner, proofs, leaseClock),
                 base.setup().heartbeats());
-        recovery = new RecoveryPorts(
+        recovery = new RecoveryContext(
                 self,
                 layout,
                 channels,
                 base.store(),
                 consensus.groups(),
-                new RebuiltGroups(consensus.groups()),
+                new RecoveryGroupAccess(consensus.groups()),
                 following,
                 consensus.router(),
                 membership.reports(),
@@ -145,9 +145,9 @@ final class RunningNode implements AutoCloseable {
                 incarnations,
                 base.recovery().files(),
                 base.setup().directory().raft(),
-                segment -> LatePorts.genesis(clusterId, segment),
+                segment -> StartupGate.genesis(clusterId, segment),
                 listeners);
-        keeper = new RecoveryKeeper(recovery);
+        keeper = new IncarnationReconciler(recovery);
         ClusterView view = membership.view();
         rebalancer = new Rebalancer(
                 new Rebalancer.Ports(
@@ -167,7 +167,7 @@ final class RunningNode implements AutoCloseable {
                 base.store(),
                 listeners,
                 feedMetrics,
-                segment -> LatePorts.genesis(clusterId, segment),
+                segment -> StartupGate.genesis(clusterId, segment),
                 failure -> fatal.fatal("The store failed while following a segment.", failure)));
         recordEndpoint = new RecordSyncEndpoint(base.records(), base.setup().records());
         recordSync = new RecordSync(
@@ -208,7 +208,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     /** Groups of the last run first, then what they do not cover, then the others may talk to us. */
-    void start(LatePorts ports, PeerServer peerServer) throws IOException {
+    void start(StartupGate ports, PeerServer peerServer) throws IOException {
         base.meters().gauge(MetricNames.CLOCK_OFFSET, () -> clock.offsetMillis() / 1e3);
         base.meters().gauge(MetricNames.CLOCK_CORRECTED, () -> clock.corrected() ? 1 : 0);
         base.meters().gauge(MetricNames.LEASE_CLOCK_LAG, () -> leaseClock.lagMillis() / 1e3);
@@ -230,7 +230,7 @@ final class RunningNode implements AutoCloseable {
         peerServer.add(feedEndpoint);
         peerServer.add(recordEndpoint);
         recordSync.start(base.identity().forming());
-        peerServer.add(new OwnerReadEndpoint(
+        peerServer.add(new LeaderReadEndpoint(
                 base.store(), base.pools(), consensus.groups(), membership.proof(), () -> clusterId, lookupThreads));
         peerServer.add(RecoveryEndpoint.forPeers(recovery));
         base.recovery().open(recovery);
@@ -241,7 +241,7 @@ final class RunningNode implements AutoCloseable {
                         new ClusterAudit.Ports(auditor, base.store(), hub, membership.view(), channels)));
         scrubber.start();
         base.watches().start(mending);
-        ports.open(new LatePorts.Ports(
+        ports.open(new StartupGate.Ports(
                 membership.view(),
                 consensus.groups(),
                 consensus.router(),
@@ -259,7 +259,7 @@ final class RunningNode implements AutoCloseable {
         });
     }
 
-    private Consensus consensus() {
+    private RaftSubsystem consensus() {
         return consensus;
     }
 
@@ -271,7 +271,7 @@ final class RunningNode implements AutoCloseable {
         return feed;
     }
 
-    private RecoveryKeeper keeper() {
+    private IncarnationReconciler keeper() {
         return keeper;
     }
 
@@ -293,7 +293,7 @@ final class RunningNode implements AutoCloseable {
                 .toList();
     }
 
-    /** See {@link Consensus#keepVotes}. */
+    /** See {@link RaftSubsystem#keepVotes}. */
     void keepVotes() {
         consensus.keepVotes();
     }
@@ -336,9 +336,9 @@ final class RunningNode implements AutoCloseable {
                 incarnations::number);
     }
 
-    private Consensus.Collaborators collaborators() {
-        return new Consensus.Collaborators(
-                new Machines(base.store(), clusterId, this::puller)::machine,
+    private RaftSubsystem.Collaborators collaborators() {
+        return new RaftSubsystem.Collaborators(
+                new EngineFactory(base.store(), clusterId, this::puller)::machine,
                 listeners,
                 channels,
                 layout::current,

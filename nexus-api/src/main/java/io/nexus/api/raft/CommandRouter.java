@@ -18,7 +18,7 @@ public interface CommandRouter {
      * @param commandId names the command, see {@link io.nexus.statemachine.command.Envelope}
      * @param deadlineNanos of {@link System#nanoTime}
      */
-    CompletableFuture<Decided> submit(int segment, long commandId, Command command, long deadlineNanos);
+    CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos);
 
     /**
      * The cluster's {@link FeatureLevel} as this node knows it. {@link #submit} fails with UPGRADE_REQUIRED for a command

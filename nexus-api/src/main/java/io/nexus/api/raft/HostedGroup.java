@@ -1,9 +1,9 @@
 package io.nexus.api.raft;
 
-import io.nexus.api.raft.GroupLog.Standing;
-import io.nexus.api.raft.GroupView.Condition;
-import io.nexus.api.raft.GroupView.GroupState;
-import io.nexus.api.raft.group.GroupMachines;
+import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.RaftGroupView.Condition;
+import io.nexus.api.raft.RaftGroupView.GroupState;
+import io.nexus.api.raft.group.StateMachineFactory;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class HostedGroup {
     private final int segment;
     private final RaftServer.Division division;
-    private final GroupMachines.Machine machine;
+    private final StateMachineFactory.Machine machine;
     private volatile @Nullable String stoppedBecause;
 
-    public HostedGroup(int segment, RaftServer.Division division, GroupMachines.Machine machine) {
+    public HostedGroup(int segment, RaftServer.Division division, StateMachineFactory.Machine machine) {
         this.segment = segment;
         this.division = division;
         this.machine = machine;
@@ -46,7 +46,7 @@ public final class HostedGroup {
         return division;
     }
 
-    public GroupMachines.Machine machine() {
+    public StateMachineFactory.Machine machine() {
         return machine;
     }
 

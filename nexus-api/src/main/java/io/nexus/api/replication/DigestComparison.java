@@ -1,7 +1,7 @@
 package io.nexus.api.replication;
 
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.replication.source.FeedHub;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
@@ -18,9 +18,9 @@ public final class DigestComparison {
     private final FeedHub hub;
     private final PeerProgress progress;
     private final ClusterView cluster;
-    private final GroupView groups;
+    private final RaftGroupView groups;
 
-    public DigestComparison(FeedHub hub, PeerProgress progress, ClusterView cluster, GroupView groups) {
+    public DigestComparison(FeedHub hub, PeerProgress progress, ClusterView cluster, RaftGroupView groups) {
         this.hub = hub;
         this.progress = progress;
         this.cluster = cluster;

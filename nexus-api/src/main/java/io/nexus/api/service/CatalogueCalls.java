@@ -1,7 +1,7 @@
 package io.nexus.api.service;
 
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +26,6 @@ public record CatalogueCalls(CommandRouter router, CommandIds ids) {
 
     /** Every command of a call has the same id. Read the result with {@link PoolCommands#accepted}. */
     public interface Call {
-        CompletableFuture<Decided> submit(Command command);
+        CompletableFuture<CommandResult> submit(Command command);
     }
 }

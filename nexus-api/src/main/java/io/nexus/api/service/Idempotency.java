@@ -38,7 +38,7 @@ public final class Idempotency {
      * @param retryAgeMillis time since the caller sent the first attempt; 0: this is the first attempt
      */
     public static Idempotency of(String requestId, long retryAgeMillis) {
-        String id = RequestRules.requestId(requestId);
+        String id = RequestValidator.requestId(requestId);
         if (retryAgeMillis < 0) {
             throw Problem.field("retry_age_ms", "must not be negative: %d", retryAgeMillis)
                     .exception();

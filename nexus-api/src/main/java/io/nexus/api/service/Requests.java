@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What callers ask for, as they wrote it and not yet checked; the same for every protocol. A text that is missing is
- * empty. {@link RequestRules} turns them into values of the domain.
+ * empty. {@link RequestValidator} turns them into values of the domain.
  */
 public final class Requests {
     private Requests() {}

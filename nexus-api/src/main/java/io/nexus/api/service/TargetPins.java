@@ -3,7 +3,7 @@ package io.nexus.api.service;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.allocation.GroupPorts;
+import io.nexus.api.service.allocation.PoolGroupAccess;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -63,7 +63,7 @@ public record TargetPins(CommandRouter router) {
         if (!idempotency.hasReceipts(router)) {
             return CompletableFuture.completedFuture(values);
         }
-        return GroupPorts.either(
+        return PoolGroupAccess.either(
                 router.submit(
                         segment,
                         commandId,

@@ -1,7 +1,7 @@
 package io.nexus.api.watch;
 
 import io.nexus.api.replication.FeedListener;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.crdt.Cursor;
@@ -252,7 +252,7 @@ public final class WatchHub implements CommitListener, FeedListener {
         AllocationRow row = AllocationRow.decode(value);
         Allocation allocation = row.toAllocation(pool, RowKeys.unit(key));
         return new Watched.Held(
-                new Holding(allocation, pool),
+                new AllocationView(allocation, pool),
                 AddressConflict.of(allocation.prefix(), row.owner().subscriber(), row.attachment(), row.usage()));
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.api.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.GroupEntry;
@@ -25,8 +25,8 @@ public sealed interface Watched {
     }
 
     /** An allocation, with its pool and the sessions of other lines that report its address. */
-    record Held(Holding holding, List<AddressConflict> conflicts) implements Watched {
-        public Held(Holding holding) {
+    record Held(AllocationView holding, List<AddressConflict> conflicts) implements Watched {
+        public Held(AllocationView holding) {
             this(holding, List.of());
         }
 

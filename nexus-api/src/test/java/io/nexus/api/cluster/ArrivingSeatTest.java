@@ -2,13 +2,13 @@ package io.nexus.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.heartbeat.Freshness;
+import io.nexus.api.cluster.heartbeat.FreshnessTracker;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
-import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
-import io.nexus.api.cluster.placement.SeatKeeper;
-import io.nexus.api.raft.GroupControl;
+import io.nexus.api.cluster.placement.ReplicaReconciler;
+import io.nexus.api.raft.RaftGroupControl;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
@@ -41,12 +41,12 @@ final class ArrivingSeatTest {
     private final FakeGroups groups = new FakeGroups();
     private final LocalState self = new LocalState(SELF, groups, store, segment -> true, () -> NOW);
     private final NodeIdentity identity = new NodeIdentity(StoredIdentity.blank(SELF), saved -> {}, () -> {});
-    private final PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, () -> NOW, id -> id);
+    private final FailureDetector watch = new FailureDetector(HeartbeatSettings.DEFAULT, () -> NOW, id -> id);
     private final List<String> done = new ArrayList<>();
     private Runnable meanwhile = () -> {};
 
     /** Asked for the time when the plan is read and the seats are not yet. */
-    private final Freshness freshness = new Freshness(self::position, () -> {
+    private final FreshnessTracker freshness = new FreshnessTracker(self::position, () -> {
         meanwhile.run();
         return NOW;
     });
@@ -69,13 +69,13 @@ final class ArrivingSeatTest {
         store.planRow(before, 2);
         freshness.observe(0, 1, 2, NOW);
         ownerHasNotTakenItIn(founding.nodes().get(1).nodeId());
-        Layout layout = new Layout(identity, store.segment(0), Runnable::run);
+        TopologyTracker layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
         layout.onStep(step(before, promised));
-        SeatKeeper keeper = new SeatKeeper(
+        ReplicaReconciler keeper = new ReplicaReconciler(
                 self,
                 identity,
                 layout,
-                new SeatKeeper.Neighbours(watch, freshness),
+                new ReplicaReconciler.Neighbours(watch, freshness),
                 new Control(),
                 (segment, id, command, deadline) -> new CompletableFuture<>());
         keeper.look();
@@ -102,7 +102,7 @@ final class ArrivingSeatTest {
     }
 
     /** Remembers what was asked for. */
-    private final class Control implements GroupControl {
+    private final class Control implements RaftGroupControl {
         private CompletableFuture<Void> did(String what) {
             done.add(what);
             return CompletableFuture.completedFuture(null);

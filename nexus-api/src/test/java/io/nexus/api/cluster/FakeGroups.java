@@ -1,13 +1,13 @@
 package io.nexus.api.cluster;
 
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Groups whose state a test sets. */
-public final class FakeGroups implements GroupView {
+public final class FakeGroups implements RaftGroupView {
     private final Map<Integer, GroupState> states = new ConcurrentHashMap<>();
 
     public void leads(int segment, long term, String self, List<String> members) {

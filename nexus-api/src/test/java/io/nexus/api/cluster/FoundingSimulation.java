@@ -2,11 +2,11 @@ package io.nexus.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.bootstrap.Founding;
-import io.nexus.api.cluster.bootstrap.FoundingWire;
+import io.nexus.api.cluster.bootstrap.BootstrapProtocol;
+import io.nexus.api.cluster.bootstrap.BootstrapTransport;
 import io.nexus.api.cluster.bootstrap.TestTerms;
 import io.nexus.api.cluster.identity.NodeIdentity;
-import io.nexus.api.cluster.identity.Stage;
+import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.common.concurrent.EventThread;
@@ -131,7 +131,7 @@ public final class FoundingSimulation {
             clusters.add(plan.clusterId());
             String kept = machine.plans.computeIfAbsent(machine.disk.nodeId(), id -> plan.clusterId());
             assertThat(kept).isEqualTo(plan.clusterId());
-            if (machine.disk.stage() == Stage.FORMING) {
+            if (machine.disk.stage() == BootstrapStage.FORMING) {
                 inForce.computeIfAbsent(plan.clusterId(), id -> ids(plan));
                 metaGroup.putIfAbsent(plan.clusterId(), plan);
             }
@@ -157,7 +157,7 @@ public final class FoundingSimulation {
         if (plan == null) {
             return ReplaceReply.newBuilder().setRefusal("no cluster").build();
         }
-        NodeEntry node = PlanWire.fromWire(request.getNode());
+        NodeEntry node = TopologyMapper.fromWire(request.getNode());
         List<NodeEntry> nodes = new ArrayList<>(plan.nodes());
         nodes.replaceAll(entry -> entry.peerAddr().equals(node.peerAddr()) ? node : entry);
         ClusterPlan next = new ClusterPlan(
@@ -172,12 +172,12 @@ public final class FoundingSimulation {
         metaGroup.put(plan.clusterId(), next);
         return ReplaceReply.newBuilder()
                 .setAccepted(true)
-                .setPlan(PlanWire.toWire(next))
+                .setPlan(TopologyMapper.toWire(next))
                 .build();
     }
 
     /** A host with its disk; the process on it comes and goes. */
-    public final class Machine implements FoundingWire {
+    public final class Machine implements BootstrapTransport {
         final PeerAddresses peers;
         final Map<String, String> plans = new HashMap<>();
         /** Ends the calls that die with the process; does nothing for those that were answered. */
@@ -185,7 +185,7 @@ public final class FoundingSimulation {
 
         StoredIdentity disk = blank();
         TurnExecutor thread = new TurnExecutor();
-        public Founding founding;
+        public BootstrapProtocol founding;
         boolean up;
 
         Machine(PeerAddresses peers) {
@@ -201,7 +201,7 @@ public final class FoundingSimulation {
             if (!up) {
                 up = true;
                 thread = new TurnExecutor();
-                founding = new Founding(
+                founding = new BootstrapProtocol(
                         new NodeIdentity(disk, saved -> disk = saved, () -> {}),
                         TestTerms.of(peers),
                         this,

@@ -1,13 +1,13 @@
 package io.nexus.api.cluster;
 
-import io.nexus.api.cluster.heartbeat.Freshness;
+import io.nexus.api.cluster.heartbeat.FreshnessTracker;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
-import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
-import io.nexus.api.cluster.placement.SeatKeeper;
-import io.nexus.api.raft.Decided;
-import io.nexus.api.raft.GroupControl;
+import io.nexus.api.cluster.placement.ReplicaReconciler;
+import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.RaftGroupControl;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** A {@link SeatKeeper} of one of three nodes, what it knows of the others, and what it had done. */
+/** A {@link ReplicaReconciler} of one of three nodes, what it knows of the others, and what it had done. */
 public abstract class KeptSeats {
     public static final String SELF = "00000000-0000-0000-0000-000000000001";
 
@@ -36,11 +36,11 @@ public abstract class KeptSeats {
 
     public final LocalState self = new LocalState(SELF, groups, store, segment -> true, () -> now);
     public final NodeIdentity identity = new NodeIdentity(StoredIdentity.blank(SELF), saved -> {}, () -> {});
-    public final PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, () -> now, id -> id);
-    public final Freshness freshness = new Freshness(self::position, () -> now);
+    public final FailureDetector watch = new FailureDetector(HeartbeatSettings.DEFAULT, () -> now, id -> id);
+    public final FreshnessTracker freshness = new FreshnessTracker(self::position, () -> now);
     public final ClusterPlan founding = TestPlans.plan(SELF, "n0:9002", 3);
-    public Layout layout;
-    public SeatKeeper keeper;
+    public TopologyTracker layout;
+    public ReplicaReconciler keeper;
 
     /** The plan gives one segment other seats. */
     public void reseat(int segment, List<String> seats) {
@@ -56,16 +56,16 @@ public abstract class KeptSeats {
     }
 
     public void create() {
-        layout = new Layout(identity, store.segment(0), Runnable::run);
-        keeper = new SeatKeeper(
+        layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
+        keeper = new ReplicaReconciler(
                 self,
                 identity,
                 layout,
-                new SeatKeeper.Neighbours(watch, freshness),
+                new ReplicaReconciler.Neighbours(watch, freshness),
                 new Control(),
                 (segment, id, command, deadline) -> {
                     commands.add(command);
-                    return CompletableFuture.completedFuture(new Decided(outcome, new Token(0, 1, 1)));
+                    return CompletableFuture.completedFuture(new CommandResult(outcome, new Token(0, 1, 1)));
                 });
     }
 
@@ -94,7 +94,7 @@ public abstract class KeptSeats {
         watch.answered(new PeerReport(node, now, Set.of(segment), Map.of(), Map.of(segment, copy)));
     }
 
-    private final class Control implements GroupControl {
+    private final class Control implements RaftGroupControl {
         @Override
         public CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members) {
             done.add("create " + segment + " "

@@ -24,7 +24,7 @@ final class LayoutTest {
     private final List<ClusterPlan> heard = new ArrayList<>();
     private ClusterPlan first;
     private ClusterPlan second;
-    private Layout layout;
+    private TopologyTracker layout;
 
     @BeforeEach
     void enter() {
@@ -32,7 +32,7 @@ final class LayoutTest {
         second = TestPlans.next(first, first.nodes(), first.seats());
         identity.replace(first);
         identity.founded();
-        layout = new Layout(identity, store.segment(0), Runnable::run);
+        layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
         layout.listen(heard::add);
     }
 

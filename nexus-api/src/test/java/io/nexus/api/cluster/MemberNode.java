@@ -1,8 +1,8 @@
 package io.nexus.api.cluster;
 
 import io.nexus.api.cluster.address.PeerChannels;
-import io.nexus.api.cluster.bootstrap.Entrance;
-import io.nexus.api.cluster.bootstrap.FoundingTerms;
+import io.nexus.api.cluster.bootstrap.BootstrapService;
+import io.nexus.api.cluster.bootstrap.BootstrapConfig;
 import io.nexus.api.cluster.bootstrap.PeerServer;
 import io.nexus.api.cluster.bootstrap.TestTerms;
 import io.nexus.api.cluster.clock.ClockGuard;
@@ -12,9 +12,9 @@ import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.common.PeerAddresses;
-import io.nexus.api.node.Membership;
-import io.nexus.api.raft.Decided;
-import io.nexus.api.raft.GroupControl;
+import io.nexus.api.node.MembershipSubsystem;
+import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.RaftGroupControl;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
@@ -67,12 +67,12 @@ final class MemberNode {
     private volatile boolean emptyGroups;
     private volatile boolean leftBehind;
     private @Nullable NodeIdentity identity;
-    private @Nullable Entrance entrance;
+    private @Nullable BootstrapService entrance;
     private @Nullable ClusterThreads threads;
     private @Nullable PeerServer server;
-    private volatile @Nullable Layout layout;
+    private volatile @Nullable TopologyTracker layout;
     private volatile @Nullable PeerChannels channels;
-    private volatile @Nullable Membership membership;
+    private volatile @Nullable MembershipSubsystem membership;
     private volatile boolean established;
 
     MemberNode(Path directory, String address, List<String> list, MetaGroup meta) {
@@ -84,11 +84,11 @@ final class MemberNode {
 
     void start() {
         PeerAddresses peers = PeerAddresses.of(list, address);
-        FoundingTerms terms = TestTerms.of(peers);
+        BootstrapConfig terms = TestTerms.of(peers);
         identity = new DataDirectory(directory).open(terms.settings(), terms.self());
         threads = new ClusterThreads();
         DiskMarks marks = DiskMarks.open(directory.resolve("marks"), identity.nodeId());
-        entrance = new Entrance(identity, terms, threads, marks, Duration.ofMillis(50));
+        entrance = new BootstrapService(identity, terms, threads, marks, Duration.ofMillis(50));
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         server = new PeerServer(
                 new InetSocketAddress("127.0.0.1", port),
@@ -111,18 +111,18 @@ final class MemberNode {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Layout current = new Layout(identity, store.segment(0), threads.diskExecutor());
+        TopologyTracker current = new TopologyTracker(identity, store.segment(0), threads.diskExecutor());
         layout = current;
         PeerChannels opened = new PeerChannels(identity.nodeId(), current);
         channels = opened;
         ClockGuard guard = new ClockGuard(
                 () -> Instant.now().plusMillis(clockOffMillis), System::nanoTime, ClockGuard.Settings.DEFAULT);
         clock = guard;
-        Membership joined = new Membership(
-                new Membership.Base(identity, current, opened, entrance, threads),
+        MembershipSubsystem joined = new MembershipSubsystem(
+                new MembershipSubsystem.Base(identity, current, opened, entrance, threads),
                 new LocalState(
                         identity.nodeId(), groups, store, segment -> !suspect.contains(segment), System::nanoTime),
-                new Membership.Ports(
+                new MembershipSubsystem.Ports(
                         new Control(),
                         (segment, id, command, deadline) -> meta.decide(command),
                         (segment, term, node) -> owners.put(segment, node),
@@ -202,7 +202,7 @@ final class MemberNode {
         return java.util.Objects.requireNonNull(clock);
     }
 
-    LeadershipProof proof() {
+    LeadershipCheck proof() {
         return membership.proof();
     }
 
@@ -236,7 +236,7 @@ final class MemberNode {
         }
     }
 
-    private final class Control implements GroupControl {
+    private final class Control implements RaftGroupControl {
         @Override
         public CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members) {
             disk(segment);
@@ -313,14 +313,14 @@ final class MemberNode {
             }
         }
 
-        synchronized CompletableFuture<Decided> decide(Command command) {
+        synchronized CompletableFuture<CommandResult> decide(Command command) {
             if (command instanceof Command.FoundCluster found && plan == null) {
                 publish(found.plan());
             } else if (command instanceof Command.ReplaceNode replace
                     && plan.nodes().stream().noneMatch(entry -> entry.equals(replace.node()))) {
                 publish(TestPlans.replaced(plan, replace.oldNodeId(), replace.node()));
             }
-            return CompletableFuture.completedFuture(new Decided(Outcome.Accepted.CHANGED, new Token(0, 1, 1)));
+            return CompletableFuture.completedFuture(new CommandResult(Outcome.Accepted.CHANGED, new Token(0, 1, 1)));
         }
 
         synchronized void publish(ClusterPlan next) {
@@ -332,7 +332,7 @@ final class MemberNode {
                     continue;
                 }
                 node.store.planRow(next, next.version());
-                Layout layout = node.layout;
+                TopologyTracker layout = node.layout;
                 if (layout != null) {
                     layout.onStep(new Step(after, List.of(change)));
                 }

@@ -2,13 +2,13 @@ package io.nexus.api.cluster;
 
 import io.nexus.api.cluster.clock.ClockGuard;
 import io.nexus.api.cluster.clock.LeaseClock;
-import io.nexus.api.cluster.heartbeat.Freshness;
-import io.nexus.api.cluster.heartbeat.HeartbeatAnswers;
+import io.nexus.api.cluster.heartbeat.FreshnessTracker;
+import io.nexus.api.cluster.heartbeat.HeartbeatResponder;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
-import io.nexus.api.cluster.heartbeat.Heartbeats;
-import io.nexus.api.cluster.heartbeat.MajorityProof;
+import io.nexus.api.cluster.heartbeat.HeartbeatSender;
+import io.nexus.api.cluster.heartbeat.QuorumLeadershipCheck;
 import io.nexus.api.cluster.heartbeat.ObservedCluster;
-import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.common.concurrent.EventThread;
@@ -32,10 +32,10 @@ final class StalenessNode {
     private final FakeStore store = new FakeStore();
     private final TurnExecutor thread = new TurnExecutor();
     private final long shift;
-    private final Freshness freshness;
-    private final MajorityProof proofs;
-    private final HeartbeatAnswers answers;
-    final Heartbeats heartbeats;
+    private final FreshnessTracker freshness;
+    private final QuorumLeadershipCheck proofs;
+    private final HeartbeatResponder answers;
+    final HeartbeatSender heartbeats;
     final ClusterView view;
     boolean paused;
     int term;
@@ -53,23 +53,23 @@ final class StalenessNode {
         this.members = members;
         NodeIdentity identity = new NodeIdentity(StoredIdentity.blank(id), saved -> {}, () -> {});
         identity.replace(world.plan);
-        Layout layout = new Layout(identity, store.segment(0), Runnable::run);
+        TopologyTracker layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
         LocalState self = new LocalState(id, groups, store, segment -> true, this::nanos);
         ClockGuard guard = new ClockGuard(() -> Instant.EPOCH, this::nanos, ClockGuard.Settings.DEFAULT);
         LeaseClock clock = new LeaseClock(guard, this::nanos, ClockGuard.Settings.DEFAULT.max(), () -> 0);
-        PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, this::nanos, name -> name);
+        FailureDetector watch = new FailureDetector(HeartbeatSettings.DEFAULT, this::nanos, name -> name);
         EventThread events = new EventThread(thread);
-        HeartbeatWire wire = this::send;
-        freshness = new Freshness(self::position, this::nanos);
-        proofs = new MajorityProof(self, wire, events, Runnable::run, this::proven);
-        answers = new HeartbeatAnswers(self, layout, proofs, (segment, ofTerm, owner) -> {}, clock);
-        heartbeats = new Heartbeats(
+        HeartbeatTransport wire = this::send;
+        freshness = new FreshnessTracker(self::position, this::nanos);
+        proofs = new QuorumLeadershipCheck(self, wire, events, Runnable::run, this::proven);
+        answers = new HeartbeatResponder(self, layout, proofs, (segment, ofTerm, owner) -> {}, clock);
+        heartbeats = new HeartbeatSender(
                 self,
                 layout,
                 wire,
                 HeartbeatSettings.DEFAULT,
                 events,
-                new Heartbeats.Sinks(proofs, watch, freshness, (segment, ofTerm, owner) -> {}, clock));
+                new HeartbeatSender.Sinks(proofs, watch, freshness, (segment, ofTerm, owner) -> {}, clock));
         view = new ObservedCluster(self, layout, watch, freshness);
         apply(0);
         if (member) {
@@ -81,7 +81,7 @@ final class StalenessNode {
         return world.now + shift;
     }
 
-    private void proven(int segment, MajorityProof.Proof proof) {
+    private void proven(int segment, QuorumLeadershipCheck.Proof proof) {
         long asOf = world.mutation == StalenessWorld.Mutation.AS_OF_THE_ANSWER ? nanos() : proof.asOfNanos();
         freshness.proven(segment, asOf);
     }

@@ -2,9 +2,9 @@ package io.nexus.api.cluster;
 
 import static org.awaitility.Awaitility.await;
 
-import io.nexus.api.node.Tuning;
+import io.nexus.api.node.RaftTuning;
 import io.nexus.api.raft.TestNode;
-import io.nexus.api.raft.election.LeadershipSpread;
+import io.nexus.api.raft.election.LeaderBalancer;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.storage.SegmentStore;
@@ -38,7 +38,7 @@ public final class TestCluster implements AutoCloseable {
 
     private final UUID id = UUID.fromString("11111111-2222-3333-4444-555555555555");
     private final Path directory;
-    private final Tuning tuning;
+    private final RaftTuning tuning;
     private final Map<String, String> overrides = new HashMap<>();
     private final Map<String, TestNode> nodes = new ConcurrentHashMap<>();
     private final Set<String> isolated = ConcurrentHashMap.newKeySet();
@@ -48,7 +48,7 @@ public final class TestCluster implements AutoCloseable {
     /**
      * @param seats for each group from the meta group on, node names, preferred owner first
      */
-    public TestCluster(Path directory, Tuning tuning, List<String> names, List<List<String>> seats) {
+    public TestCluster(Path directory, RaftTuning tuning, List<String> names, List<List<String>> seats) {
         ExitUtils.disableSystemExit();
         this.directory = directory;
         this.tuning = tuning;
@@ -68,15 +68,15 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Owners stay where they are. */
-    public static Tuning calm() {
-        Tuning base = Tuning.DEFAULT;
-        return new Tuning(
+    public static RaftTuning calm() {
+        RaftTuning base = RaftTuning.DEFAULT;
+        return new RaftTuning(
                 base.batching(),
                 base.forwarding(),
                 base.routing(),
                 base.housekeeping(),
                 base.snapshots(),
-                new LeadershipSpread.Limits(Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 1));
+                new LeaderBalancer.Limits(Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 1));
     }
 
     /** Starts all nodes and founds all groups. */
@@ -191,7 +191,7 @@ public final class TestCluster implements AutoCloseable {
         return directory;
     }
 
-    public Tuning tuning() {
+    public RaftTuning tuning() {
         return tuning;
     }
 

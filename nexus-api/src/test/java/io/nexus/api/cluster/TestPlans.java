@@ -1,6 +1,6 @@
 package io.nexus.api.cluster;
 
-import io.nexus.api.cluster.bootstrap.FoundingPlan;
+import io.nexus.api.cluster.bootstrap.InitialTopology;
 import io.nexus.api.cluster.bootstrap.TestTerms;
 import io.nexus.api.common.PeerAddresses;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -22,7 +22,7 @@ public final class TestPlans {
         }
         PeerAddresses peers =
                 PeerAddresses.of(entries.stream().map(NodeEntry::peerAddr).toList(), address);
-        return FoundingPlan.draw(
+        return InitialTopology.draw(
                 TestTerms.of(peers),
                 entries,
                 UUID.nameUUIDFromBytes(new byte[] {1}).toString());

@@ -8,8 +8,8 @@ import io.nexus.api.admin.audit.Verifications;
 import io.nexus.api.cluster.SteadyCluster;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.raft.GroupView;
-import io.nexus.api.replication.Copies;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.FollowState;
 import io.nexus.api.replication.records.RecordMetrics;
@@ -20,20 +20,20 @@ import io.nexus.api.replication.source.FeedHub;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.allocation.GatewayService;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.allocation.BngReleaseService;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.StorePoolDirectory;
-import io.nexus.api.service.lookup.GroupReader;
+import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.CatalogueServices;
-import io.nexus.api.service.pool.GroupService;
+import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.IspService;
-import io.nexus.api.service.pool.LonePools;
+import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
 import io.nexus.api.service.query.Queries;
-import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.service.status.MembershipService;
@@ -104,7 +104,7 @@ public final class LocalCluster implements AutoCloseable {
 
     public final Keyspace keyspace;
     public final Queries queries;
-    public final GatewayService gateways;
+    public final BngReleaseService gateways;
     public final Watches watches;
     public final Verifications verifications;
 
@@ -128,16 +128,16 @@ public final class LocalCluster implements AutoCloseable {
         catalogueDirectory = new StorePoolDirectory(store, SEGMENTS);
         catalogueDirectory.start();
         router.steps(catalogueDirectory::onStep);
-        GroupFinder groupFinder = new GroupFinder(catalogueDirectory.further(), finder, router, ids, nanoClock::get);
+        PoolGroupFinder groupFinder = new PoolGroupFinder(catalogueDirectory.further(), finder, router, ids, nanoClock::get);
         allocations = new AllocationService(new AllocationService.Ports(
-                finder, groupFinder, new GroupReader(store, directory, threads), router, ids, lookups, meters));
-        CopyAges ages = new CopyAges(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
+                finder, groupFinder, new PoolGroupReader(store, directory, threads), router, ids, lookups, meters));
+        ReplicaFreshness ages = new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
         pools = new PoolService(
-                directory, finder, router, ids, ages, new LonePools(new SteadyCluster(NODE, plan()), 3), lookups);
+                directory, finder, router, ids, ages, new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3), lookups);
         shrinking = new PoolShrinking(finder, router, ids);
         lookupService = new LookupService(lookups, groupFinder, directory, NODE);
         catalogue = new CatalogueServices(
-                new GroupService(catalogueDirectory.further(), directory, ages, groupFinder, router, ids),
+                new PoolGroupService(catalogueDirectory.further(), directory, ages, groupFinder, router, ids),
                 new IspService(catalogueDirectory.further(), ages, router, ids),
                 ages);
         cluster = new ClusterService(
@@ -180,7 +180,7 @@ public final class LocalCluster implements AutoCloseable {
         watches = new Watches(
                 new Watches.Sources(changes, new SteadyCluster(NODE, plan()), List.of()), WATCHERS_MAX, meters);
         JsonValues values = new JsonValues();
-        gateways = new GatewayService(directory, groupFinder, finder, router, ids);
+        gateways = new BngReleaseService(directory, groupFinder, finder, router, ids);
         keyspace = new Keyspace(
                 List.of(
                         new PoolsSubtree(store, directory, values),
@@ -244,12 +244,12 @@ public final class LocalCluster implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    private final class Groups implements GroupView {
+    private final class Groups implements RaftGroupView {
         @Override
         public GroupState group(int segment) {
             boolean leads = router.hasLeader(segment);
             return new GroupState(
-                    segment, true, leads, 1, leads ? NODE : null, List.of(NODE), GroupView.Condition.LIVE);
+                    segment, true, leads, 1, leads ? NODE : null, List.of(NODE), RaftGroupView.Condition.LIVE);
         }
 
         @Override
@@ -280,7 +280,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private static final class NoFeed implements Copies {
+    private static final class NoFeed implements ReplicaStates {
         @Override
         public @Nullable FollowState state(int segment) {
             return null;

@@ -1,7 +1,7 @@
 package io.nexus.api.local;
 
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolPace;
+import io.nexus.api.service.directory.AllocationRateTracker;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.ShrinkPool;
@@ -21,7 +21,7 @@ public final class LocalDirectory implements PoolDirectory {
     private final NodeStore store;
     private final int segments;
     private final Map<String, PoolEntry> byId = new TreeMap<>();
-    private final PoolPace pace = new PoolPace(System::nanoTime);
+    private final AllocationRateTracker pace = new AllocationRateTracker(System::nanoTime);
     private volatile boolean lagging;
 
     public LocalDirectory(NodeStore store, int segments) {
@@ -48,7 +48,7 @@ public final class LocalDirectory implements PoolDirectory {
     }
 
     @Override
-    public PoolPace pace() {
+    public AllocationRateTracker pace() {
         return pace;
     }
 

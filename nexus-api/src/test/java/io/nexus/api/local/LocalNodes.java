@@ -1,8 +1,8 @@
 package io.nexus.api.local;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.cluster.identity.JoinOrder;
-import io.nexus.api.cluster.identity.JoinOrderFile;
+import io.nexus.api.cluster.identity.JoinInstruction;
+import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.node.NexusNode;
@@ -83,7 +83,7 @@ public final class LocalNodes implements AutoCloseable {
 
     /** Starts a new node with the order to join; returns before it has. */
     public void join(int node, String token, int via) {
-        new JoinOrderFile(dir.resolve("node-" + node)).write(new JoinOrder(grpcAddress(via), token));
+        new JoinInstructionFile(dir.resolve("node-" + node)).write(new JoinInstruction(grpcAddress(via), token));
         start(node);
     }
 

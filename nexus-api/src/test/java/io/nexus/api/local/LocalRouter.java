@@ -2,7 +2,7 @@ package io.nexus.api.local;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
@@ -154,7 +154,7 @@ public final class LocalRouter implements CommandRouter {
     }
 
     @Override
-    public CompletableFuture<Decided> submit(int segment, long commandId, Command proposed, long deadlineNanos) {
+    public CompletableFuture<CommandResult> submit(int segment, long commandId, Command proposed, long deadlineNanos) {
         if (proposed.requiredFeatureLevel() > featureLevel) {
             throw new AssertionError(proposed + " is above feature level " + featureLevel);
         }
@@ -172,7 +172,7 @@ public final class LocalRouter implements CommandRouter {
                 () -> {
                     awaitOpen(until);
 
-                    Decided decided = decide(segment, commandId, proposed);
+                    CommandResult decided = decide(segment, commandId, proposed);
                     if (unheard.test(command)) {
                         throw Problem.of(Reason.OUTCOME_UNKNOWN, "segment %d did not answer", segment)
                                 .exception();
@@ -191,7 +191,7 @@ public final class LocalRouter implements CommandRouter {
         }
     }
 
-    private Decided decide(int segment, long commandId, Command command) {
+    private CommandResult decide(int segment, long commandId, Command command) {
         Engine engine = engines.get(segment);
         synchronized (engine) {
             SegmentStore rows = store.segment(segment);
@@ -224,7 +224,7 @@ public final class LocalRouter implements CommandRouter {
             log.accept(new LogEntry(segment, batch.commands().get(0), applied));
             Outcome outcome = applied.outcomes().get(0);
             listener.accept(DedupCommand.unwrap(command), outcome);
-            return new Decided(outcome, after.token());
+            return new CommandResult(outcome, after.token());
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.api.local;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.history.PastReader;
+import io.nexus.api.service.history.HistoryReader;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.crdt.Position;
@@ -124,7 +124,7 @@ public final class ScanningLookups implements Lookups {
     @Override
     public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
         lastDemand = demand;
-        PastReader.Past past = new PastReader(store)
+        HistoryReader.Past past = new HistoryReader(store)
                 .read(
                         directory.everOverlapping(question.space(), question.address()),
                         question.address(),

@@ -3,7 +3,7 @@ package io.nexus.api.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.admin.audit.AuditMetrics;
-import io.nexus.api.admin.recovery.RecoveryKeeper;
+import io.nexus.api.admin.recovery.IncarnationReconciler;
 import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.docs.DocFile;
 import io.nexus.api.metrics.MetricNames.Metric;
@@ -24,7 +24,7 @@ final class MetricNamesTest {
                 .with(FeedMetrics.HELP)
                 .with(PlacementMetrics.HELP)
                 .with(RecordMetrics.HELP)
-                .with(RecoveryKeeper.HELP)
+                .with(IncarnationReconciler.HELP)
                 .with(AuditMetrics.HELP);
         String rows = all.all().stream()
                 .map(metric -> "| `%s` | %s | %s | %s |\n"

@@ -15,11 +15,11 @@ final class LatePortsTest {
 
     @Test
     void clock_isThatOfTheCluster_andSaysNothingBeforeItIsKnown() {
-        LatePorts ports = new LatePorts(new NodeEntry("n", "n", "h:1", "h:2", "h:3", "h:4"), 4, 150);
+        StartupGate ports = new StartupGate(new NodeEntry("n", "n", "h:1", "h:2", "h:3", "h:4"), 4, 150);
         InstantSource clock = ports.clock();
         assertThatThrownBy(clock::millis).isInstanceOf(ProblemException.class).hasMessageContaining("not in a cluster");
 
-        ports.open(new LatePorts.Ports(null, null, null, null, null, null, () -> stamp, null));
+        ports.open(new StartupGate.Ports(null, null, null, null, null, null, () -> stamp, null));
         assertThatThrownBy(clock::millis).isInstanceOf(ProblemException.class).hasMessageContaining("clock");
         stamp = OptionalLong.of(5_000);
 
@@ -28,10 +28,10 @@ final class LatePortsTest {
 
     @Test
     void clockOfRecords_isThatOfTheCluster_andThisNodesBeforeThatIsKnown() {
-        LatePorts ports = new LatePorts(new NodeEntry("n", "n", "h:1", "h:2", "h:3", "h:4"), 4, 150);
+        StartupGate ports = new StartupGate(new NodeEntry("n", "n", "h:1", "h:2", "h:3", "h:4"), 4, 150);
         InstantSource clock = ports.clockAtHand(() -> Instant.ofEpochMilli(9_000));
         assertThat(clock.millis()).isEqualTo(9_000);
-        ports.open(new LatePorts.Ports(null, null, null, null, null, null, () -> stamp, null));
+        ports.open(new StartupGate.Ports(null, null, null, null, null, null, () -> stamp, null));
         assertThat(clock.millis()).isEqualTo(9_000);
         stamp = OptionalLong.of(5_000);
         assertThat(clock.millis()).isEqualTo(5_000);

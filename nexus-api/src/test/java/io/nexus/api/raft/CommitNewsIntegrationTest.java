@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.cluster.TestCluster;
-import io.nexus.api.node.Tuning;
+import io.nexus.api.node.RaftTuning;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ class CommitNewsIntegrationTest {
 
     @Test
     void loneEntry_isAppliedByAllMembers_longBeforeTheNextHeartbeat() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, Tuning.DEFAULT, ABC, List.of(ABC))) {
+        try (TestCluster cluster = new TestCluster(directory, RaftTuning.DEFAULT, ABC, List.of(ABC))) {
             cluster.overrides().put("raft.server.rpc.timeout.min", "20s");
             cluster.overrides().put("raft.server.rpc.timeout.max", "21s");
             cluster.found();

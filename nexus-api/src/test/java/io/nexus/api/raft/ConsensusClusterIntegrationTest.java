@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.cluster.TestCluster;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.node.Tuning;
-import io.nexus.api.raft.batch.Housekeeping;
+import io.nexus.api.node.RaftTuning;
+import io.nexus.api.raft.batch.ExpiryScheduler;
 import io.nexus.api.raft.batch.SegmentBatcher;
-import io.nexus.api.raft.election.LeadershipSpread;
-import io.nexus.api.raft.routing.RoutedCommands;
+import io.nexus.api.raft.election.LeaderBalancer;
+import io.nexus.api.raft.routing.LeaderCommandRouter;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Reason;
 import java.nio.file.Path;
@@ -37,8 +37,8 @@ class ConsensusClusterIntegrationTest {
 
     @Test
     void submit_onEveryNodeToEverySegment_isDecidedOnce() throws Exception {
-        try (TestCluster cluster = cluster(Tuning.DEFAULT, 3).found()) {
-            List<CompletableFuture<Decided>> answers = new ArrayList<>();
+        try (TestCluster cluster = cluster(RaftTuning.DEFAULT, 3).found()) {
+            List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
             for (TestNode node : cluster.nodes()) {
                 for (int segment = 0; segment < 3; segment++) {
                     for (int i = 0; i < 200; i++) {
@@ -46,7 +46,7 @@ class ConsensusClusterIntegrationTest {
                     }
                 }
             }
-            for (CompletableFuture<Decided> answer : answers) {
+            for (CompletableFuture<CommandResult> answer : answers) {
                 assertThat(answer.get(60, TimeUnit.SECONDS).token().seq()).isPositive();
             }
 
@@ -60,10 +60,10 @@ class ConsensusClusterIntegrationTest {
 
     @Test
     void ownerKilled_inMidLoad_everyCommandIsDecidedOnce() throws Exception {
-        try (TestCluster cluster = cluster(Tuning.DEFAULT, 1).found()) {
+        try (TestCluster cluster = cluster(RaftTuning.DEFAULT, 1).found()) {
             TestNode victim = cluster.owner(0);
             List<TestNode> survivors = cluster.others(victim);
-            List<CompletableFuture<Decided>> answers = new ArrayList<>();
+            List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
             for (int i = 0; i < 3_000; i++) {
                 answers.add(survivors.get(i % 2).submit(0, i, LONG));
                 if (i % 100 == 99) {
@@ -74,7 +74,7 @@ class ConsensusClusterIntegrationTest {
                     victim.kill();
                 }
             }
-            for (CompletableFuture<Decided> answer : answers) {
+            for (CompletableFuture<CommandResult> answer : answers) {
                 answer.get(60, TimeUnit.SECONDS);
             }
 
@@ -88,17 +88,17 @@ class ConsensusClusterIntegrationTest {
 
     @Test
     void ownerCutOff_itsCallersHearInTime_theOthersGoOn() throws Exception {
-        try (TestCluster cluster = cluster(Tuning.DEFAULT, 1).found()) {
+        try (TestCluster cluster = cluster(RaftTuning.DEFAULT, 1).found()) {
             TestNode minority = cluster.owner(0);
             decide(minority, 1);
 
             cluster.isolate(minority);
             Duration time = Duration.ofSeconds(2);
-            List<CompletableFuture<Decided>> answers = new ArrayList<>();
+            List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
             for (int i = 10; i < 60; i++) {
                 answers.add(minority.submit(0, i, time));
             }
-            for (CompletableFuture<Decided> answer : answers) {
+            for (CompletableFuture<CommandResult> answer : answers) {
                 assertThat(reason(answer)).isIn(Reason.NO_LEADER, Reason.OUTCOME_UNKNOWN);
             }
             await("the minority to know that nobody leads it").atMost(LONG).until(() -> !minority.leads(0));
@@ -120,16 +120,16 @@ class ConsensusClusterIntegrationTest {
     void overload_isRefusedAndEnds() throws Exception {
         SegmentBatcher.Limits small =
                 new SegmentBatcher.Limits(20, 2, 10_000, 2, 4, Duration.ofSeconds(10), 1, Duration.ZERO);
-        Tuning tuning = with(small, Tuning.DEFAULT.housekeeping());
+        RaftTuning tuning = with(small, RaftTuning.DEFAULT.housekeeping());
         try (TestCluster cluster = cluster(tuning, 1).found()) {
             TestNode owner = cluster.owner(0);
             cluster.nodes().forEach(node -> node.engine(0).slow(TimeUnit.MILLISECONDS.toNanos(200)));
-            List<CompletableFuture<Decided>> answers = new ArrayList<>();
+            List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 answers.add(owner.submit(0, i, LONG));
             }
             int overloaded = 0;
-            for (CompletableFuture<Decided> answer : answers) {
+            for (CompletableFuture<CommandResult> answer : answers) {
                 try {
                     answer.get(60, TimeUnit.SECONDS);
                 } catch (ExecutionException e) {
@@ -147,12 +147,12 @@ class ConsensusClusterIntegrationTest {
 
     @Test
     void submit_deadlineWhileOwnerIsSlow_answersBeforeIt() throws Exception {
-        try (TestCluster cluster = cluster(Tuning.DEFAULT, 1).found()) {
+        try (TestCluster cluster = cluster(RaftTuning.DEFAULT, 1).found()) {
             TestNode owner = cluster.owner(0);
             decide(owner, 7); // the group's first tick is behind it: the next command will not wait for that
             owner.engine(0).slow(TimeUnit.SECONDS.toNanos(2));
 
-            CompletableFuture<Decided> answer = owner.submit(0, 1, Duration.ofMillis(500));
+            CompletableFuture<CommandResult> answer = owner.submit(0, 1, Duration.ofMillis(500));
 
             assertThat(reason(answer)).isEqualTo(Reason.OUTCOME_UNKNOWN);
             owner.engine(0).slow(0);
@@ -163,7 +163,7 @@ class ConsensusClusterIntegrationTest {
 
     @Test
     void idleGroup_ticks_andProposesWhatIsDue() throws Exception {
-        Housekeeping.Limits eager = new Housekeeping.Limits(
+        ExpiryScheduler.Limits eager = new ExpiryScheduler.Limits(
                 Duration.ofMillis(10),
                 Duration.ofMillis(10),
                 Duration.ofMillis(50),
@@ -186,13 +186,13 @@ class ConsensusClusterIntegrationTest {
 
     @Test
     void handOver_underLoad_losesNothing() throws Exception {
-        try (TestCluster cluster = cluster(Tuning.DEFAULT, 3).found()) {
+        try (TestCluster cluster = cluster(RaftTuning.DEFAULT, 3).found()) {
             TestNode leaving = cluster.owner(1);
             TestNode other = cluster.others(leaving).get(0);
             for (int segment = 0; segment < 3; segment++) {
                 decide(other, segment, 1);
             }
-            List<CompletableFuture<Decided>> answers = new ArrayList<>();
+            List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
             for (int i = 100; i < 400; i++) {
                 answers.add(other.submit(1, i, LONG));
             }
@@ -200,7 +200,7 @@ class ConsensusClusterIntegrationTest {
             leaving.consensus().handOver();
             leaving.close();
 
-            for (CompletableFuture<Decided> answer : answers) {
+            for (CompletableFuture<CommandResult> answer : answers) {
                 answer.get(60, TimeUnit.SECONDS);
             }
             for (int segment = 0; segment < 3; segment++) {
@@ -213,7 +213,7 @@ class ConsensusClusterIntegrationTest {
 
     @Test
     void handOver_goesToAMemberThatFollows_notToThePreferredOneThatDoesNot() throws Exception {
-        try (TestCluster cluster = cluster(Tuning.DEFAULT, 1).found()) {
+        try (TestCluster cluster = cluster(RaftTuning.DEFAULT, 1).found()) {
             String preferred = cluster.plan().seats().get(0).get(0);
             TestNode deaf = cluster.node(preferred);
             TestNode leaving = cluster.others(deaf).get(0);
@@ -241,10 +241,10 @@ class ConsensusClusterIntegrationTest {
 
     @Test
     void preferredOwner_isGivenTheSegment_whenAllIsCalm() throws Exception {
-        LeadershipSpread.Limits eager =
-                new LeadershipSpread.Limits(Duration.ofMillis(200), Duration.ofMillis(500), Duration.ofSeconds(3), 200);
-        Tuning base = Tuning.DEFAULT;
-        Tuning tuning = new Tuning(
+        LeaderBalancer.Limits eager =
+                new LeaderBalancer.Limits(Duration.ofMillis(200), Duration.ofMillis(500), Duration.ofSeconds(3), 200);
+        RaftTuning base = RaftTuning.DEFAULT;
+        RaftTuning tuning = new RaftTuning(
                 base.batching(), base.forwarding(), base.routing(), base.housekeeping(), base.snapshots(), eager);
         List<List<String>> seats =
                 List.of(List.of("a", "b", "c"), List.of("b", "c", "a"), List.of("c", "a", "b"), List.of("a", "c", "b"));
@@ -260,14 +260,14 @@ class ConsensusClusterIntegrationTest {
 
     @Test
     void ownerWithoutRows_givesTheSegmentAway() throws Exception {
-        try (TestCluster cluster = cluster(Tuning.DEFAULT, 1).found()) {
+        try (TestCluster cluster = cluster(RaftTuning.DEFAULT, 1).found()) {
             TestNode owner = cluster.owner(0);
             decide(owner, 1);
 
             owner.pretendInstalling(0, true);
             decide(owner, 2); // by the new owner
             assertThat(cluster.owner(0)).isNotSameAs(owner);
-            assertThat(owner.groups().group(0).condition()).isEqualTo(GroupView.Condition.INSTALLING);
+            assertThat(owner.groups().group(0).condition()).isEqualTo(RaftGroupView.Condition.INSTALLING);
 
             owner.pretendInstalling(0, false);
             awaitSameEverywhere(cluster, 0, cluster.owner(0).seen(0));
@@ -276,16 +276,16 @@ class ConsensusClusterIntegrationTest {
 
     /* --------------- parts --------------- */
 
-    private TestCluster cluster(Tuning tuning, int groups) {
+    private TestCluster cluster(RaftTuning tuning, int groups) {
         List<List<String>> seats = new ArrayList<>();
         for (int i = 0; i < groups; i++) {
             seats.add(ABC);
         }
-        LeadershipSpread.Limits never =
-                new LeadershipSpread.Limits(Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 1);
+        LeaderBalancer.Limits never =
+                new LeaderBalancer.Limits(Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 1);
         return new TestCluster(
                 directory,
-                new Tuning(
+                new RaftTuning(
                         tuning.batching(),
                         tuning.forwarding(),
                         tuning.routing(),
@@ -296,9 +296,9 @@ class ConsensusClusterIntegrationTest {
                 seats);
     }
 
-    private static Tuning with(SegmentBatcher.Limits batching, Housekeeping.Limits housekeeping) {
-        Tuning base = Tuning.DEFAULT;
-        return new Tuning(
+    private static RaftTuning with(SegmentBatcher.Limits batching, ExpiryScheduler.Limits housekeeping) {
+        RaftTuning base = RaftTuning.DEFAULT;
+        return new RaftTuning(
                 batching, base.forwarding(), base.routing(), housekeeping, base.snapshots(), base.leadership());
     }
 
@@ -311,10 +311,10 @@ class ConsensusClusterIntegrationTest {
     }
 
     private static int pending(TestNode node) {
-        return ((RoutedCommands) node.consensus().router()).pending();
+        return ((LeaderCommandRouter) node.consensus().router()).pending();
     }
 
-    private static Reason reason(CompletableFuture<Decided> answer) throws Exception {
+    private static Reason reason(CompletableFuture<CommandResult> answer) throws Exception {
         try {
             return org.assertj.core.api.Assertions.fail("decided: %s", answer.get(60, TimeUnit.SECONDS));
         } catch (ExecutionException e) {

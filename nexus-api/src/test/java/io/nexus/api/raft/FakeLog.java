@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A group's log that keeps proposals until the test answers them. Thread-safe. */
-public final class FakeLog implements GroupLog {
+public final class FakeLog implements RaftGroupLog {
     private final List<Proposal> proposals = new ArrayList<>();
     private volatile Standing standing = Standing.READY;
     private volatile boolean answering;
@@ -47,7 +47,7 @@ public final class FakeLog implements GroupLog {
     }
 
     public void refuse(int proposal, SubmitFailure failure) {
-        proposals().get(proposal).sink().refused(Refusal.of(failure));
+        proposals().get(proposal).sink().refused(SubmitRefusal.of(failure));
     }
 
     private void apply(Proposal proposal) {

@@ -7,22 +7,22 @@ import org.junit.jupiter.api.Test;
 
 class OwnerHintsTest {
     private long now = Long.MAX_VALUE - 1; // the clock wraps meanwhile
-    private final OwnerHints hints = new OwnerHints(() -> now);
+    private final LeaderHints hints = new LeaderHints(() -> now);
 
     @Test
     void learn_olderTerm_isIgnored() {
         hints.learn(1, 5, "a");
         hints.learn(1, 4, "b");
-        assertThat(hints.hint(1)).extracting(OwnerHints.Hint::nodeId).isEqualTo("a");
+        assertThat(hints.hint(1)).extracting(LeaderHints.Hint::nodeId).isEqualTo("a");
     }
 
     @Test
     void redirect_isBelievedUntilATermIsNamed() {
         hints.learn(1, 5, "a");
         hints.redirect(1, "b");
-        assertThat(hints.hint(1)).extracting(OwnerHints.Hint::nodeId).isEqualTo("b");
+        assertThat(hints.hint(1)).extracting(LeaderHints.Hint::nodeId).isEqualTo("b");
         hints.learn(1, 5, "a");
-        assertThat(hints.hint(1)).extracting(OwnerHints.Hint::nodeId).isEqualTo("a");
+        assertThat(hints.hint(1)).extracting(LeaderHints.Hint::nodeId).isEqualTo("a");
     }
 
     @Test

@@ -9,9 +9,9 @@ import io.nexus.api.cluster.TestCluster;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.PrometheusText;
-import io.nexus.api.node.Consensus;
+import io.nexus.api.node.RaftSubsystem;
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.group.GroupMachines;
+import io.nexus.api.raft.group.StateMachineFactory;
 import io.nexus.api.raft.group.RatisGroups;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.crdt.Position;
@@ -52,7 +52,7 @@ public final class TestNode implements Peers, AutoCloseable {
     private final Set<Integer> installing = ConcurrentHashMap.newKeySet();
     private final List<String> fatal = new CopyOnWriteArrayList<>();
     private Meters meters = newMeters();
-    private @Nullable Consensus consensus;
+    private @Nullable RaftSubsystem consensus;
     private @Nullable Server server;
 
     public TestNode(TestCluster cluster, NodeEntry entry) {
@@ -71,7 +71,7 @@ public final class TestNode implements Peers, AutoCloseable {
                 port,
                 cluster.overrides(),
                 segment -> 1);
-        Consensus.Collaborators with = new Consensus.Collaborators(
+        RaftSubsystem.Collaborators with = new RaftSubsystem.Collaborators(
                 this::machine,
                 step -> {},
                 this,
@@ -80,9 +80,9 @@ public final class TestNode implements Peers, AutoCloseable {
                 node -> true,
                 meters,
                 this::fatal,
-                Stamps.of(InstantSource.system()),
+                TimestampSource.of(InstantSource.system()),
                 new Random(cluster.seed()));
-        consensus = new Consensus(setup, with, cluster.tuning());
+        consensus = new RaftSubsystem(setup, with, cluster.tuning());
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", peerPort()))
                 .addService(consensus().endpoint())
                 .addService(consensus().succession())
@@ -92,10 +92,10 @@ public final class TestNode implements Peers, AutoCloseable {
         return this;
     }
 
-    private GroupMachines.Machine machine(int segment, int incarnation, GroupHooks hooks) {
+    private StateMachineFactory.Machine machine(int segment, int incarnation, GroupHooks hooks) {
         ToyEngine engine = new ToyEngine();
         engines.put(segment, engine);
-        GroupMachines.Machine machine = GroupMachines.Machine.of(new StoreStateMachine(
+        StateMachineFactory.Machine machine = StateMachineFactory.Machine.of(new StoreStateMachine(
                 segment,
                 store,
                 Position.start(segment, 1, 42),
@@ -116,8 +116,8 @@ public final class TestNode implements Peers, AutoCloseable {
         }
     }
 
-    private record Pretending(GroupMachines.Machine machine, BooleanSupplier pretended)
-            implements GroupMachines.Machine {
+    private record Pretending(StateMachineFactory.Machine machine, BooleanSupplier pretended)
+            implements StateMachineFactory.Machine {
         @Override
         public StateMachine ratis() {
             return machine.ratis();
@@ -152,7 +152,7 @@ public final class TestNode implements Peers, AutoCloseable {
         return entry;
     }
 
-    public Consensus consensus() {
+    public RaftSubsystem consensus() {
         if (consensus == null) {
             throw new IllegalStateException(entry.nodeId() + " is not running");
         }
@@ -172,7 +172,7 @@ public final class TestNode implements Peers, AutoCloseable {
     }
 
     private void fatal(String what, Throwable cause) {
-        Consensus ending = consensus;
+        RaftSubsystem ending = consensus;
         if (ending != null) {
             ending.keepVotes();
         }
@@ -209,11 +209,11 @@ public final class TestNode implements Peers, AutoCloseable {
 
     /** Submits the commands with these ids, the last one included, and waits until all are decided. */
     public void decide(int segment, long first, long last) throws Exception {
-        List<CompletableFuture<Decided>> answers = new ArrayList<>();
+        List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
         for (long id = first; id <= last; id++) {
             answers.add(submit(segment, id, TestCluster.PATIENCE));
         }
-        for (CompletableFuture<Decided> answer : answers) {
+        for (CompletableFuture<CommandResult> answer : answers) {
             answer.get(60, TimeUnit.SECONDS);
         }
     }
@@ -226,7 +226,7 @@ public final class TestNode implements Peers, AutoCloseable {
         return consensus != null && groups().group(segment).leaderReady();
     }
 
-    public CompletableFuture<Decided> submit(int segment, long commandId, Duration time) {
+    public CompletableFuture<CommandResult> submit(int segment, long commandId, Duration time) {
         return consensus()
                 .router()
                 .submit(segment, commandId, new Command.FindPool("p"), System.nanoTime() + time.toNanos());

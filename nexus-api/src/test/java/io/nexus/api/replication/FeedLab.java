@@ -10,7 +10,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
@@ -139,8 +139,8 @@ public final class FeedLab {
         };
     }
 
-    public GroupView groups(String self) {
-        return new GroupView() {
+    public RaftGroupView groups(String self) {
+        return new RaftGroupView() {
             @Override
             public GroupState group(int segment) {
                 boolean hosted = members.contains(self);

@@ -264,7 +264,7 @@ class FeedNetworkTest {
         });
         out.onNext(TailRequest.newBuilder()
                 .setClusterId(cluster)
-                .addSubscribe(Wire.position(Cursor.at(FeedLab.GENESIS)))
+                .addSubscribe(FeedMapper.position(Cursor.at(FeedLab.GENESIS)))
                 .build());
         return end.orTimeout(30, java.util.concurrent.TimeUnit.SECONDS).join();
     }
@@ -291,7 +291,7 @@ class FeedNetworkTest {
             out.disableAutoRequestWithInitial(0);
             out.setOnReadyHandler(() -> out.onNext(TailRequest.newBuilder()
                     .setClusterId(FeedLab.CLUSTER)
-                    .addSubscribe(Wire.position(Cursor.at(FeedLab.GENESIS)))
+                    .addSubscribe(FeedMapper.position(Cursor.at(FeedLab.GENESIS)))
                     .build()));
         }
 

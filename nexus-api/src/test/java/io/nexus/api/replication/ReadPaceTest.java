@@ -12,14 +12,14 @@ class ReadPaceTest {
     @Test
     void readsNoFasterThanItMay() {
         long started = System.nanoTime();
-        ReadPace pace = new ReadPace(10 * CHUNK);
+        ReadRateLimiter pace = new ReadRateLimiter(10 * CHUNK);
         pace.accept(CHUNK);
         assertThat(System.nanoTime() - started).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(100));
     }
 
     @Test
     void inBackground_restsThreeTimesAsLongAsItReads() {
-        ReadPace pace = ReadPace.inBackground(1L << 40);
+        ReadRateLimiter pace = ReadRateLimiter.inBackground(1L << 40);
         long started = System.nanoTime();
         long reading = TimeUnit.MILLISECONDS.toNanos(20);
         while (System.nanoTime() - started < reading) {
@@ -32,7 +32,7 @@ class ReadPaceTest {
     @Test
     void interrupt_endsTheReading() {
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> new ReadPace(1L << 40).accept(CHUNK)).isInstanceOf(ReadPace.Interrupted.class);
+        assertThatThrownBy(() -> new ReadRateLimiter(1L << 40).accept(CHUNK)).isInstanceOf(ReadRateLimiter.Interrupted.class);
         assertThat(Thread.interrupted()).isTrue();
     }
 }

@@ -10,16 +10,16 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.nexus.api.admin.backup.RestoreEndpoint;
-import io.nexus.api.admin.backup.Restoring;
-import io.nexus.api.admin.backup.RestoringCatalogue;
+import io.nexus.api.admin.backup.PoolRestorer;
+import io.nexus.api.admin.backup.CatalogueRestorer;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.lookup.GroupReader;
-import io.nexus.api.service.pool.LonePools;
+import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.status.MembershipService;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
@@ -69,9 +69,9 @@ final class RetryCluster implements AutoCloseable {
         CommandIds ids = new CommandIds();
         ClusterView roster = new Roster(List.of(LocalCluster.plan().nodes().get(0), admit("n1"), admit("n2")));
         PoolFinder pools = new PoolFinder(cluster.directory, cluster.router, ids, cluster.nanoClock::get);
-        GroupFinder groups = new GroupFinder(
+        PoolGroupFinder groups = new PoolGroupFinder(
                 cluster.catalogueDirectory.further(), pools, cluster.router, ids, cluster.nanoClock::get);
-        GroupReader reader = new GroupReader(cluster.store, cluster.directory, Runnable::run);
+        PoolGroupReader reader = new PoolGroupReader(cluster.store, cluster.directory, Runnable::run);
         BindableService[] services = {
             new AllocationEndpoint(cluster.allocations, cluster.lookupService),
             new GatewayEndpoint(cluster.gateways),
@@ -89,8 +89,8 @@ final class RetryCluster implements AutoCloseable {
                             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
                             roster.plan().nodes().get(0))),
             new RestoreEndpoint(
-                    new Restoring(pools, cluster.router, ids, new LonePools(roster, 3)),
-                    new RestoringCatalogue(groups, pools, cluster.router, ids, reader),
+                    new PoolRestorer(pools, cluster.router, ids, new SingleReplicaPools(roster, 3)),
+                    new CatalogueRestorer(groups, pools, cluster.router, ids, reader),
                     null)
         };
         for (BindableService service : services) {

@@ -5,10 +5,10 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.StorePoolDirectory;
-import io.nexus.api.service.lookup.GroupReader;
+import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.command.CatalogueCommand.CreateGroup;
@@ -81,11 +81,11 @@ public final class GroupFixture {
         CommandRouter router = around.apply(log);
         CommandIds ids = new CommandIds();
         PoolFinder finder = new PoolFinder(directory, router, ids, System::nanoTime);
-        GroupFinder groups = new GroupFinder(directory.further(), finder, router, ids, System::nanoTime);
+        PoolGroupFinder groups = new PoolGroupFinder(directory.further(), finder, router, ids, System::nanoTime);
         allocations = new AllocationService(new AllocationService.Ports(
                 finder,
                 groups,
-                new GroupReader(store, directory, Runnable::run),
+                new PoolGroupReader(store, directory, Runnable::run),
                 router,
                 ids,
                 new NoLookups(),

@@ -1,6 +1,6 @@
 package io.nexus.api.service;
 
-import io.nexus.api.admin.backup.Restoring;
+import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Restoration.Stage;
@@ -58,18 +58,18 @@ final class LifeBackup {
     }
 
     /** Each pool, then its rows in their order; pools beside each other. */
-    List<CompletableFuture<?>> restore(Restoring into) {
+    List<CompletableFuture<?>> restore(PoolRestorer into) {
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (PoolEntry pool : pools.values()) {
             CountersRow counted = counters.getOrDefault(pool.instance(), new CountersRow(0, 0, 0, 0, 0));
-            Restoring.Backed backed = new Restoring.Backed(ORIGIN, NUMBER, pool, counted, 0, false);
-            calls.add(into.pool(backed, Restoring.Demand.NONE, Long.MAX_VALUE)
-                    .thenCompose(placed -> rows(into, new Restoring.Share(NUMBER, pool, placed.entry()))));
+            PoolRestorer.Backed backed = new PoolRestorer.Backed(ORIGIN, NUMBER, pool, counted, 0, false);
+            calls.add(into.pool(backed, PoolRestorer.Demand.NONE, Long.MAX_VALUE)
+                    .thenCompose(placed -> rows(into, new PoolRestorer.Share(NUMBER, pool, placed.entry()))));
         }
         return calls;
     }
 
-    private CompletableFuture<?> rows(Restoring into, Restoring.Share share) {
+    private CompletableFuture<?> rows(PoolRestorer into, PoolRestorer.Share share) {
         CompletableFuture<?> call = CompletableFuture.completedFuture(null);
         long entered = 0;
         for (Part part : parts) {

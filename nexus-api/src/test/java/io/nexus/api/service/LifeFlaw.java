@@ -1,9 +1,9 @@
 package io.nexus.api.service;
 
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolPace;
+import io.nexus.api.service.directory.AllocationRateTracker;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -44,7 +44,7 @@ enum LifeFlaw {
             case GIVES_UP_WHAT_IS_IN_USE ->
                 (segment, id, command, deadline) -> segment != 0 && command instanceof ShrinkPool
                         ? CompletableFuture.completedFuture(
-                                new Decided(Outcome.Accepted.UNCHANGED, new Token(segment, 1, 1)))
+                                new CommandResult(Outcome.Accepted.UNCHANGED, new Token(segment, 1, 1)))
                         : log.submit(segment, id, command, deadline);
             case BACKUPS_WIN ->
                 (segment, id, command, deadline) -> {
@@ -57,9 +57,9 @@ enum LifeFlaw {
         };
     }
 
-    private static Decided ended(Decided decided) {
+    private static CommandResult ended(CommandResult decided) {
         boolean isUnheardOf = decided.outcome() instanceof Outcome.Rejected no && no.reason() == Reason.NO_SUCH_POOL;
-        return isUnheardOf ? new Decided(Outcome.Accepted.UNCHANGED, decided.token()) : decided;
+        return isUnheardOf ? new CommandResult(Outcome.Accepted.UNCHANGED, decided.token()) : decided;
     }
 
     private static void makeRoom(CommandRouter log, int segment, byte[] key, NodeStore authority) {
@@ -114,7 +114,7 @@ enum LifeFlaw {
         }
 
         @Override
-        public PoolPace pace() {
+        public AllocationRateTracker pace() {
             return real.pace();
         }
 

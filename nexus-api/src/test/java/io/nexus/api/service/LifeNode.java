@@ -2,25 +2,25 @@ package io.nexus.api.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.admin.backup.Restoring;
+import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.cluster.SteadyCluster;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.LifeTruth.Has;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.StorePoolDirectory;
-import io.nexus.api.service.lookup.GroupReader;
+import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.Lookups;
-import io.nexus.api.service.pool.LonePools;
+import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
-import io.nexus.api.service.read.CopyAges;
-import io.nexus.api.service.read.Inquiry;
+import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.service.read.LookupQuery;
 import io.nexus.api.service.read.StoreReader;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
@@ -49,7 +49,7 @@ final class LifeNode {
     final AllocationService allocations;
     final PoolService pools;
     final PoolShrinking shrinking;
-    final Restoring restoring;
+    final PoolRestorer restoring;
     final StoreReader reader;
     private final Set<Integer> segments;
     private final InMemoryNodeStore store = new InMemoryNodeStore(new NexusIndexRule());
@@ -73,24 +73,24 @@ final class LifeNode {
         reader = new StoreReader(store, seen);
         CommandIds ids = new CommandIds();
         PoolFinder finder = new PoolFinder(seen, router, ids, nanoClock);
-        GroupFinder groups = new GroupFinder(directory.further(), finder, router, ids, nanoClock);
+        PoolGroupFinder groups = new PoolGroupFinder(directory.further(), finder, router, ids, nanoClock);
         allocations = new AllocationService(new AllocationService.Ports(
                 finder,
                 groups,
-                new GroupReader(store, seen, Runnable::run),
+                new PoolGroupReader(store, seen, Runnable::run),
                 router,
                 ids,
                 new NoLookups(),
                 new Meters(MetricNames.base())));
         SteadyCluster cluster = new SteadyCluster("n", plan);
-        LonePools lone = new LonePools(cluster, 3);
-        CopyAges ages = new CopyAges(store, cluster, new NobodyKnown(), lookups);
+        SingleReplicaPools lone = new SingleReplicaPools(cluster, 3);
+        ReplicaFreshness ages = new ReplicaFreshness(store, cluster, new NobodyKnown(), lookups);
         pools = new PoolService(seen, finder, router, ids, ages, lone, lookups);
         shrinking = new PoolShrinking(finder, router, ids);
-        restoring = new Restoring(finder, router, ids, lone);
+        restoring = new PoolRestorer(finder, router, ids, lone);
     }
 
-    private static final class NobodyKnown implements GroupView {
+    private static final class NobodyKnown implements RaftGroupView {
         @Override
         public GroupState group(int segment) {
             return new GroupState(segment, false, false, 0, null, List.of(), Condition.UNHOSTED);
@@ -145,7 +145,7 @@ final class LifeNode {
         Set<Has> then = new HashSet<>();
         segments.forEach(segment -> then.addAll(truth.at(segment, seq(segment))));
         for (String subscriber : subscribers) {
-            assertThat(found(Inquiry.bySubscriber(subscriber, null), segments))
+            assertThat(found(LookupQuery.bySubscriber(subscriber, null), segments))
                     .as("what %s has", subscriber)
                     .containsExactlyInAnyOrderElementsOf(then.stream()
                             .filter(has -> has.subscriber().equals(subscriber))
@@ -156,11 +156,11 @@ final class LifeNode {
         }
     }
 
-    static Inquiry byAddress(Prefix address) {
-        return Inquiry.byAddress("default", address);
+    static LookupQuery byAddress(Prefix address) {
+        return LookupQuery.byAddress("default", address);
     }
 
-    List<Has> found(Inquiry inquiry, Set<Integer> in) {
+    List<Has> found(LookupQuery inquiry, Set<Integer> in) {
         Map<Integer, List<Allocation>> found = reader.read(inquiry, in);
         return found.values().stream().flatMap(List::stream).map(Has::of).toList();
     }

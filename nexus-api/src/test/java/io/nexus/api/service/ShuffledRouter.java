@@ -2,7 +2,7 @@ package io.nexus.api.service;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -32,7 +32,7 @@ final class ShuffledRouter implements CommandRouter {
             int segment,
             long commandId,
             Command command,
-            @Nullable CompletableFuture<Decided> reply) {}
+            @Nullable CompletableFuture<CommandResult> reply) {}
 
     /** @param log completes at once */
     ShuffledRouter(CommandRouter log, SplittableRandom random) {
@@ -46,12 +46,12 @@ final class ShuffledRouter implements CommandRouter {
     }
 
     @Override
-    public CompletableFuture<Decided> submit(int segment, long commandId, Command command, long deadlineNanos) {
+    public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos) {
         if (believesClaims && command instanceof SeatCommand.ClaimSeat claim && claim.next() != null) {
             return CompletableFuture.completedFuture(
-                    new Decided(Outcome.Accepted.of(true, claim.next()), new Token(segment, 1, 1)));
+                    new CommandResult(Outcome.Accepted.of(true, claim.next()), new Token(segment, 1, 1)));
         }
-        CompletableFuture<Decided> reply = new CompletableFuture<>();
+        CompletableFuture<CommandResult> reply = new CompletableFuture<>();
         waiting.add(new Waiting(segment, commandId, command, reply));
         return reply;
     }
@@ -67,12 +67,12 @@ final class ShuffledRouter implements CommandRouter {
         Waiting next = waiting.get(chosen);
         waiting.set(chosen, waiting.get(last));
         waiting.remove(last);
-        Decided decided = log.submit(next.segment, next.commandId, next.command, Long.MAX_VALUE)
+        CommandResult decided = log.submit(next.segment, next.commandId, next.command, Long.MAX_VALUE)
                 .join();
         if (random.nextLong(AGAIN_IN) == 0) {
             waiting.add(new Waiting(next.segment, next.commandId, next.command, null));
         }
-        CompletableFuture<Decided> reply = next.reply;
+        CompletableFuture<CommandResult> reply = next.reply;
         if (reply == null) {
             return;
         }

@@ -177,7 +177,7 @@ class WatchesTest {
             sessions.add(session);
             index.add(session);
         }
-        Watched.Held held = new Watched.Held(new io.nexus.api.service.Holding(allocated("s7"), HOMES));
+        Watched.Held held = new Watched.Held(new io.nexus.api.service.AllocationView(allocated("s7"), HOMES));
         assertThat(index.interestedIn(List.of(WatchChange.of(held, null)))).isEqualTo(Set.of(sessions.get(7)));
         index.remove(sessions.get(7));
         assertThat(index.interestedIn(List.of(WatchChange.of(held, null)))).isEqualTo(new HashSet<>());

@@ -1,8 +1,8 @@
 package io.nexus.cli.bench;
 
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.Leftovers;
+import io.nexus.cli.local.DataDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -25,8 +25,8 @@ record NodesDirectory(Path path, int nodes, boolean isNew) {
             }
             Path absolute = dir.toAbsolutePath();
             for (int i = 1; i <= nodes; i++) {
-                if (Files.exists(Leftovers.node(absolute, i))) {
-                    throw new CommandFailure(ExitCode.REFUSED, "there is a node's data in " + absolute + " already");
+                if (Files.exists(DataDirectories.node(absolute, i))) {
+                    throw new CommandException(ExitCode.REFUSED, "there is a node's data in " + absolute + " already");
                 }
             }
             boolean isNew = !Files.exists(absolute);
@@ -38,7 +38,7 @@ record NodesDirectory(Path path, int nodes, boolean isNew) {
 
     void remove() {
         try {
-            Leftovers.removeNodes(path, nodes);
+            DataDirectories.removeNodes(path, nodes);
             if (isNew) {
                 Files.deleteIfExists(path);
             }

@@ -1,7 +1,7 @@
 package io.nexus.cli.bench;
 
 import io.nexus.cli.bench.workload.NodeSwitch;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 public final class OwnCluster implements NodeSwitch, AutoCloseable {
     private static final Duration READY_MAX = Duration.ofSeconds(180);
 
-    private final DemoCluster cluster;
+    private final LocalCluster cluster;
     private final NodesDirectory dir;
     private final boolean keep;
     private final Thread atExit;
 
-    private OwnCluster(DemoCluster cluster, NodesDirectory dir, boolean keep) {
+    private OwnCluster(LocalCluster cluster, NodesDirectory dir, boolean keep) {
         this.cluster = cluster;
         this.dir = dir;
         this.keep = keep;
@@ -38,9 +38,9 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
     /** @param environment of the nodes, beside this process' own */
     public static OwnCluster start(
             int size, @Nullable Path dir, int basePort, Path launcher, boolean keep, Map<String, String> environment) {
-        DemoCluster.requireFreePorts(size, basePort);
+        LocalCluster.requireFreePorts(size, basePort);
         NodesDirectory place = NodesDirectory.take(dir, size);
-        DemoCluster cluster = new DemoCluster(size, place.path(), basePort, launcher, environment);
+        LocalCluster cluster = new LocalCluster(size, place.path(), basePort, launcher, environment);
         OwnCluster own = new OwnCluster(cluster, place, keep);
         Runtime.getRuntime().addShutdownHook(own.atExit);
         try {

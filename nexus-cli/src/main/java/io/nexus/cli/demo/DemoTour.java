@@ -10,7 +10,7 @@ import io.nexus.api.v1.LookupByIPRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.ProgressBar;
@@ -35,13 +35,13 @@ public final class DemoTour {
     private static final int LOOKUP_SAMPLE = 2_000;
     private static final int NEW_AFTER_KILL = 500;
 
-    private final DemoCluster cluster;
+    private final LocalCluster cluster;
     private final Ledger ledger = new Ledger();
     private final PrintWriter out;
     private final Colors colors;
     private int step;
 
-    public DemoTour(DemoCluster cluster, PrintWriter out, Colors colors) {
+    public DemoTour(LocalCluster cluster, PrintWriter out, Colors colors) {
         this.cluster = cluster;
         this.out = out;
         this.colors = colors;
@@ -295,7 +295,7 @@ public final class DemoTour {
     private String nodeName(String nodeId) {
         return cluster.nodes().stream()
                 .filter(NodeProcess::running)
-                .flatMap(node -> DemoCluster.status(node).getNodesList().stream())
+                .flatMap(node -> LocalCluster.status(node).getNodesList().stream())
                 .filter(node -> node.getNodeId().equals(nodeId))
                 .findFirst()
                 .map(io.nexus.api.v1.NodeStatus::getName)

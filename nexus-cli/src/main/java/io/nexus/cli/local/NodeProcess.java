@@ -1,6 +1,6 @@
 package io.nexus.cli.local;
 
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -108,7 +108,7 @@ public final class NodeProcess {
     /** Starts the process; does not wait until it serves. */
     public void start() {
         if (running()) {
-            throw new CommandFailure(ExitCode.REFUSED, name + " runs already, process " + pid().orElseThrow());
+            throw new CommandException(ExitCode.REFUSED, name + " runs already, process " + pid().orElseThrow());
         }
         try {
             Files.createDirectories(dir);

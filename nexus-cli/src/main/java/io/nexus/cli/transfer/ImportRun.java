@@ -6,7 +6,7 @@ import io.nexus.api.client.NexusStream;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.Allocation;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.transfer.ImportRow.State;
 import java.time.InstantSource;
@@ -52,7 +52,7 @@ public final class ImportRun {
         }
         NexusClientException failure = stopped.get();
         if (failure != null) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.of(failure),
                     "stopped after " + done.get() + " rows: " + failure.getMessage()
                             + "; what was given stays: run the same command again to go on");

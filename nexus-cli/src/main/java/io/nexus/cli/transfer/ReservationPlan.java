@@ -3,7 +3,7 @@ package io.nexus.cli.transfer;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.ReserveResponse;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -99,7 +99,7 @@ public final class ReservationPlan {
             switch (ExitCode.of(e)) {
                 case REFUSED, NOT_FOUND, USAGE -> conflict(row, "cannot be reserved: " + e.getMessage());
                 default ->
-                    throw new CommandFailure(
+                    throw new CommandException(
                             ExitCode.of(e),
                             "stopped after " + entered + " reservations: " + e.getMessage()
                                     + "; what was entered stays: run the same command again to go on");

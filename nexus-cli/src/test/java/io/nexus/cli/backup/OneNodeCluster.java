@@ -29,7 +29,7 @@ import io.nexus.api.v1.SubscriberConfig;
 import io.nexus.api.v1.SubscriberSession;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.api.v1.WhoHadResponse;
-import io.nexus.cli.local.InnerNode;
+import io.nexus.cli.local.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,13 +38,13 @@ import java.util.Map;
 
 /** A cluster of one node in this JVM, and what operators and gateways do with it. */
 final class OneNodeCluster implements AutoCloseable {
-    private final InnerNode node;
+    private final EmbeddedNode node;
     final NexusClient client;
     private final ManagedChannel channel;
     final BackupServiceBlockingStub stub;
 
     OneNodeCluster(Path data) throws IOException {
-        node = new InnerNode(data);
+        node = new EmbeddedNode(data);
         String server = node.grpc();
         client = new NexusClient(List.of(server), Duration.ofSeconds(20));
         channel = ManagedChannelBuilder.forTarget(server).usePlaintext().build();

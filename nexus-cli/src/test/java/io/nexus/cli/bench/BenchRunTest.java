@@ -3,14 +3,14 @@ package io.nexus.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.cli.bench.fleet.Carriage;
+import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.workload.Plan;
 import io.nexus.cli.bench.workload.Watching;
 import io.nexus.cli.bench.workload.Workloads;
-import io.nexus.cli.local.InnerNode;
+import io.nexus.cli.local.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class BenchRunTest {
     @TempDir
     static Path dir;
 
-    private static InnerNode node;
+    private static EmbeddedNode node;
     private static String server;
 
     private static final Watching NOBODY = new Watching() {
@@ -42,7 +42,7 @@ class BenchRunTest {
 
     @BeforeAll
     static void start() throws IOException {
-        node = new InnerNode(dir);
+        node = new EmbeddedNode(dir);
         server = node.grpc();
     }
 
@@ -52,14 +52,14 @@ class BenchRunTest {
     }
 
     private static Plan plan(Pace pace, long count, int pools) {
-        return plan(Carriage.unary, pace, count, pools);
+        return plan(CallMode.unary, pace, count, pools);
     }
 
-    private static Plan plan(Carriage carriage, Pace pace, long count, int pools) {
+    private static Plan plan(CallMode carriage, Pace pace, long count, int pools) {
         return plan("any", carriage, pace, count, pools);
     }
 
-    private static Plan plan(String target, Carriage carriage, Pace pace, long count, int pools) {
+    private static Plan plan(String target, CallMode carriage, Pace pace, long count, int pools) {
         return new Plan(
                 target,
                 carriage,
@@ -96,7 +96,7 @@ class BenchRunTest {
     @ParameterizedTest
     @EnumSource(names = {"ALLOCATE", "CHURN", "LOOKUP"})
     void streamedCalls_areAnsweredAndVerifiedAlike(Workloads workload) throws InterruptedException {
-        BenchReport report = run(workload, plan(Carriage.streamed, new Pace.Closed(32), 500, 2));
+        BenchReport report = run(workload, plan(CallMode.streamed, new Pace.Closed(32), 500, 2));
         assertThat(report.phases()).isNotEmpty().allSatisfy(phase -> {
             assertThat(phase.result().succeeded()).isPositive();
             assertThat(phase.result().failures()).as(phase.name()).isEmpty();
@@ -106,7 +106,7 @@ class BenchRunTest {
 
     @ParameterizedTest
     @EnumSource
-    void callsOfTheClientLibrary_areAnsweredAndVerifiedAlike(Carriage carriage) throws InterruptedException {
+    void callsOfTheClientLibrary_areAnsweredAndVerifiedAlike(CallMode carriage) throws InterruptedException {
         for (Workloads workload : List.of(Workloads.CHURN, Workloads.LOOKUP, Workloads.WHOHAD)) {
             BenchReport report = run(workload, plan("client", carriage, new Pace.Closed(32), 500, 2));
             assertThat(report.phases()).isNotEmpty().allSatisfy(phase -> {

@@ -3,7 +3,7 @@ package io.nexus.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class NodesDirectoryTest {
     void dataOfAnyNode_isLeftAlone() throws IOException {
         Files.createDirectory(dir.resolve("n2"));
         assertThatThrownBy(() -> NodesDirectory.take(dir, 2))
-                .isInstanceOf(CommandFailure.class)
+                .isInstanceOf(CommandException.class)
                 .hasMessageContaining("there is a node's data");
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.InnerNode;
+import io.nexus.cli.local.EmbeddedNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,11 +21,11 @@ final class AnswersToPeopleTest {
     @TempDir
     static Path dir;
 
-    private static InnerNode node;
+    private static EmbeddedNode node;
 
     @BeforeAll
     static void start() throws IOException {
-        node = new InnerNode(dir.resolve("data"));
+        node = new EmbeddedNode(dir.resolve("data"));
         run(ExitCode.OK, "pool", "create", "homes", "--cidr", "10.0.0.0/28");
         run(ExitCode.OK, "allocate", "anna", "--pool", "homes");
     }

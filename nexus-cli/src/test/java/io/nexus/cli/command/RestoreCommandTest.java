@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.InnerNode;
+import io.nexus.cli.local.EmbeddedNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -36,7 +36,7 @@ class RestoreCommandTest {
     void whatIsNotEntered_isInAFile_alsoAfterTheNextRun() throws IOException {
         Path backup = dir.resolve("monday");
         Path conflicts = dir.resolve("monday.conflicts.csv");
-        try (InnerNode node = new InnerNode(dir.resolve("data"))) {
+        try (EmbeddedNode node = new EmbeddedNode(dir.resolve("data"))) {
             servers = "127.0.0.1:1," + node.grpc(); // nobody listens at the first
             run(ExitCode.OK, "pool create homes --cidr 10.0.0.0/28");
             run(ExitCode.OK, "allocate anna --pool homes --ip 10.0.0.5");

@@ -2,9 +2,9 @@ package io.nexus.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.cli.command.cluster.ServeCommand;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.statemachine.storage.StorageFailure;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class ServeCommandTest {
     @Test
     void refused_everyKnownCause_isOneSentenceAndItsCode() {
-        assertThat(code(new IdentityRefused("it is locked"))).isEqualTo(ExitCode.STORAGE);
+        assertThat(code(new DataDirectoryException("it is locked"))).isEqualTo(ExitCode.STORAGE);
         assertThat(code(new StorageFailure("the store is damaged"))).isEqualTo(ExitCode.STORAGE);
         assertThat(code(new IOException("port 9000 is taken"))).isEqualTo(ExitCode.REFUSED);
         UncheckedIOException readOnly = new UncheckedIOException("cannot lock it", new AccessDeniedException("/data"));
@@ -32,6 +32,6 @@ final class ServeCommandTest {
     }
 
     private static ExitCode code(Exception failure) {
-        return ((CommandFailure) ServeCommand.refused(failure)).code();
+        return ((CommandException) ServeCommand.refused(failure)).code();
     }
 }

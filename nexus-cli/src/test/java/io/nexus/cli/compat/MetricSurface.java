@@ -1,7 +1,7 @@
 package io.nexus.cli.compat;
 
 import io.nexus.api.admin.audit.AuditMetrics;
-import io.nexus.api.admin.recovery.RecoveryKeeper;
+import io.nexus.api.admin.recovery.IncarnationReconciler;
 import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
@@ -24,7 +24,7 @@ final class MetricSurface {
                 .with(FeedMetrics.HELP)
                 .with(PlacementMetrics.HELP)
                 .with(RecordMetrics.HELP)
-                .with(RecoveryKeeper.HELP)
+                .with(IncarnationReconciler.HELP)
                 .with(AuditMetrics.HELP);
         for (MetricNames.Metric metric : declared.all()) {
             surface.add(metric.name() + " declared");

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
-import io.nexus.api.cluster.identity.JoinOrder;
-import io.nexus.api.cluster.identity.JoinOrderFile;
+import io.nexus.api.cluster.identity.JoinInstruction;
+import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ClusterServiceGrpc;
@@ -18,7 +18,7 @@ import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpgradeServiceGrpc;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,7 +77,7 @@ final class AddressChangeSystemTest {
 
         NodeProcess moved = start(launcher, "n1", "127.0.0.2", 0, 0);
         cluster().awaitReady(TIMEOUT, text -> {});
-        assertThat(DemoCluster.status(moved).getWarningsList())
+        assertThat(LocalCluster.status(moved).getWarningsList())
                 .anyMatch(warning -> warning.contains("instead of " + moved.grpcAddress()));
 
         NodeProcess early = join("n2", "127.0.0.3", 10);
@@ -100,7 +100,7 @@ final class AddressChangeSystemTest {
         await("three replicas of every segment")
                 .atMost(TIMEOUT)
                 .untilAsserted(
-                        () -> assertThat(DemoCluster.status(nodes.get("n3")).getSegmentsList())
+                        () -> assertThat(LocalCluster.status(nodes.get("n3")).getSegmentsList())
                                 .allMatch(segment -> segment.getMembersCount() == 3));
         createPool(PoolSpec.newBuilder().setId("edge").setCidr("10.1.0.0/16").setReplicas(1), "n3");
     }
@@ -133,8 +133,8 @@ final class AddressChangeSystemTest {
                             ClusterServiceGrpc.getCreateJoinTokenMethod(), CreateJoinTokenRequest.getDefaultInstance())
                     .join()
                     .getToken();
-            new JoinOrderFile(dir.resolve(name).resolve("data"))
-                    .write(new JoinOrder(nodes.get("n1").grpcAddress(), token));
+            new JoinInstructionFile(dir.resolve(name).resolve("data"))
+                    .write(new JoinInstruction(nodes.get("n1").grpcAddress(), token));
         }
         return start(launcher, name, host, portOffset, portOffset);
     }
@@ -168,7 +168,7 @@ final class AddressChangeSystemTest {
                 .toList();
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             for (NodeProcess node : nodes.values()) {
-                assertThat(DemoCluster.status(node).getNodesList())
+                assertThat(LocalCluster.status(node).getNodesList())
                         .map(AddressChangeSystemTest::describe)
                         .containsExactlyInAnyOrderElementsOf(expected);
             }
@@ -216,7 +216,7 @@ final class AddressChangeSystemTest {
         return new NexusClient(List.of(nodes.get(node).grpcAddress()), Duration.ofSeconds(30));
     }
 
-    private DemoCluster cluster() {
-        return new DemoCluster(List.copyOf(nodes.values()));
+    private LocalCluster cluster() {
+        return new LocalCluster(List.copyOf(nodes.values()));
     }
 }

@@ -10,7 +10,7 @@ import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.lab.Operator;
 import io.nexus.cli.system.lab.Operator.Typed;
@@ -38,7 +38,7 @@ class BackupSystemTest {
     private static final Path LAUNCHER = Path.of(System.getProperty("nexus.launcher", "scripts/nexus"));
 
     private final Operator operator = new Operator(List.of(LAUNCHER.toString()), Map.of());
-    private DemoCluster cluster;
+    private LocalCluster cluster;
 
     @Test
     void backupOfAClusterThatServes_comesBackInANewOne(@TempDir Path dir) throws Exception {
@@ -137,7 +137,7 @@ class BackupSystemTest {
     }
 
     private void start(int size, Path dir) throws Exception {
-        cluster = new DemoCluster(size, dir, FreePorts.base(), LAUNCHER, Map.of());
+        cluster = new LocalCluster(size, dir, FreePorts.base(), LAUNCHER, Map.of());
         cluster.start();
         cluster.awaitReady(LIMIT, text -> {});
     }

@@ -13,7 +13,7 @@ import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.SegmentStatus;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,11 +28,11 @@ class FollowerSystemTest {
     private static final String POOL = "followed";
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    private DemoCluster cluster;
+    private LocalCluster cluster;
 
     @Test
     void followers_answerAndCatchUp(@TempDir Path dir) throws Exception {
-        cluster = new DemoCluster(
+        cluster = new LocalCluster(
                 3,
                 dir,
                 FreePorts.base(),
@@ -108,7 +108,7 @@ class FollowerSystemTest {
     }
 
     private static String role(NodeProcess node, int segment) {
-        return DemoCluster.status(node).getSegmentsList().stream()
+        return LocalCluster.status(node).getSegmentsList().stream()
                 .filter(status -> status.getSegment() == segment)
                 .map(SegmentStatus::getRole)
                 .findFirst()

@@ -8,7 +8,7 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.lab.Operator;
 import java.io.BufferedReader;
@@ -46,17 +46,17 @@ class LogTailRecoverySystemTest {
     /** Subscriber to address. */
     private final Map<String, String> acknowledged = new HashMap<>();
 
-    private DemoCluster released;
-    private DemoCluster current;
+    private LocalCluster released;
+    private LocalCluster current;
     private NodeProcess survivor;
     private Operator cli;
 
     @BeforeEach
     void startReleasedBuild() throws IOException {
         int basePort = FreePorts.base();
-        released = new DemoCluster(
+        released = new LocalCluster(
                 3, dir, basePort, Path.of(System.getProperty("nexus.release"), "bin", "nexus"), SETTINGS);
-        current = new DemoCluster(3, dir, basePort, launcher, SETTINGS);
+        current = new LocalCluster(3, dir, basePort, launcher, SETTINGS);
         survivor = current.node("n1");
         cli = new Operator(List.of(launcher.toString()), Map.of("NEXUS_SERVER", survivor.grpcAddress()));
         released.start();

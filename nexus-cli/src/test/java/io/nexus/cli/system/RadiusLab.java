@@ -9,7 +9,7 @@ import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Isp;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.PutIspRequest;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,14 +25,14 @@ import org.awaitility.Awaitility;
 final class RadiusLab implements AutoCloseable {
     private static final int LEASE_SECONDS = 3600;
 
-    private final DemoCluster cluster;
+    private final LocalCluster cluster;
     private final NexusClient nexus;
     private final RadiusServer server;
     private int pools;
     private int lines;
 
     /** See {@link RadiusServer} for the parameters. A single node takes the place of all three. */
-    RadiusLab(DemoCluster cluster, Path dir, Path configuration, String users) throws IOException {
+    RadiusLab(LocalCluster cluster, Path dir, Path configuration, String users) throws IOException {
         this.cluster = cluster;
         List<String> nodes = IntStream.range(0, 3)
                 .mapToObj(i -> cluster.nodes().get(i % cluster.nodes().size()).httpAddress())

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.entry;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Isp;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.RadiusLab.Pool;
 import java.io.IOException;
@@ -60,14 +60,14 @@ class RadiusSystemTest extends RadiusSessionCases {
             \tClass = 0x6f776e
             """;
 
-    private DemoCluster cluster;
+    private LocalCluster cluster;
     private RadiusLab lab;
 
     @BeforeAll
     void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws IOException {
         RadiusServer.requireInstalled();
         Path launcher = Path.of(System.getProperty("nexus.launcher"));
-        cluster = new DemoCluster(3, dir, FreePorts.base(), launcher, Map.of("NEXUS_SEGMENTS", "3"));
+        cluster = new LocalCluster(3, dir, FreePorts.base(), launcher, Map.of("NEXUS_SEGMENTS", "3"));
         cluster.start();
         lab = new RadiusLab(cluster, dir.resolve("radius"), RadiusServer.SHIPPED, USERS);
         cluster.awaitReady(Duration.ofMinutes(2), text -> {});

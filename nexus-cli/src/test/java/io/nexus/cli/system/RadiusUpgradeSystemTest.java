@@ -9,7 +9,7 @@ import static io.nexus.cli.system.RadiusLine.SESSION;
 import static io.nexus.cli.system.RadiusLine.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.RadiusLab.Pool;
 import io.nexus.cli.system.lab.Operator;
@@ -34,7 +34,7 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
     private static final Duration READY = Duration.ofMinutes(2);
     private static final Map<String, String> SETTINGS = Map.of("NEXUS_SEGMENTS", "2");
 
-    private DemoCluster current;
+    private LocalCluster current;
     private RadiusLab lab;
 
     // Each test has its own sessions from before the upgrade.
@@ -57,8 +57,8 @@ class RadiusUpgradeSystemTest extends RadiusSessionCases {
         Path launcher = Path.of(System.getProperty("nexus.launcher"));
         assertThat(release).as("the released build: run scripts/build-release").isDirectory();
         int basePort = FreePorts.base();
-        DemoCluster released = new DemoCluster(1, dir, basePort, release.resolve("bin/nexus"), SETTINGS);
-        current = new DemoCluster(1, dir, basePort, launcher, SETTINGS);
+        LocalCluster released = new LocalCluster(1, dir, basePort, release.resolve("bin/nexus"), SETTINGS);
+        current = new LocalCluster(1, dir, basePort, launcher, SETTINGS);
         released.start();
         lab = new RadiusLab(current, dir.resolve("radius"), release.resolve("conf/freeradius"), "");
         released.awaitReady(READY, text -> {});

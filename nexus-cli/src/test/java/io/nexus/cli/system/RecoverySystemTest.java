@@ -9,7 +9,7 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,11 +37,11 @@ class RecoverySystemTest {
     private static final int POOLS = 6;
     private static final int WRITERS = 3;
 
-    private DemoCluster cluster;
+    private LocalCluster cluster;
 
     @Test
     void whatASurvivorHadSeen_isThere_andNobodyShares(@TempDir Path dir) throws Exception {
-        cluster = new DemoCluster(5, dir, FreePorts.base(), LAUNCHER, Map.of("NEXUS_SEGMENTS", "6"));
+        cluster = new LocalCluster(5, dir, FreePorts.base(), LAUNCHER, Map.of("NEXUS_SEGMENTS", "6"));
         cluster.start();
         cluster.awaitReady(LIMIT, text -> {});
         Map<String, String> given = new ConcurrentHashMap<>();

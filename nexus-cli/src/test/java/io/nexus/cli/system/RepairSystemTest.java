@@ -10,7 +10,7 @@ import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.SegmentStatus;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,7 +31,7 @@ class RepairSystemTest {
     private static final int SUBSCRIBERS = 200;
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    private DemoCluster cluster;
+    private LocalCluster cluster;
 
     @Test
     void rowThatChangedOnAFollowersDisk_isRepairedByRanges(@TempDir Path dir) throws Exception {
@@ -70,7 +70,7 @@ class RepairSystemTest {
     }
 
     private Pool start(Path dir, String members) throws Exception {
-        cluster = new DemoCluster(
+        cluster = new LocalCluster(
                 3,
                 dir,
                 FreePorts.base(),
@@ -130,7 +130,7 @@ class RepairSystemTest {
 
     private List<NodeProcess> nodesThatAre(String role, int segment) {
         return cluster.nodes().stream()
-                .filter(node -> DemoCluster.status(node).getSegmentsList().stream()
+                .filter(node -> LocalCluster.status(node).getSegmentsList().stream()
                         .filter(status -> status.getSegment() == segment)
                         .map(SegmentStatus::getRole)
                         .anyMatch(role::equals))

@@ -3,7 +3,7 @@ package io.nexus.cli.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.lab.Operator;
 import java.io.IOException;
@@ -33,8 +33,8 @@ class UpgradeSystemTest {
     private int basePort;
 
     // The same three nodes, with the same ports, directories and pid files, started by either build.
-    private DemoCluster released;
-    private DemoCluster current;
+    private LocalCluster released;
+    private LocalCluster current;
 
     @BeforeEach
     void prepare() throws IOException {
@@ -42,8 +42,8 @@ class UpgradeSystemTest {
                 .as("the released build: run scripts/build-release")
                 .isExecutable();
         basePort = FreePorts.base();
-        released = new DemoCluster(3, dir, basePort, releaseLauncher, SETTINGS);
-        current = new DemoCluster(3, dir, basePort, currentLauncher, SETTINGS);
+        released = new LocalCluster(3, dir, basePort, releaseLauncher, SETTINGS);
+        current = new LocalCluster(3, dir, basePort, currentLauncher, SETTINGS);
     }
 
     @AfterEach
@@ -75,7 +75,7 @@ class UpgradeSystemTest {
 
             upgrade("n2", load);
             upgrade("n3", load);
-            assertThat(DemoCluster.status(current.node("n1")).getWarningsList())
+            assertThat(LocalCluster.status(current.node("n1")).getWarningsList())
                     .anyMatch(warning -> warning.contains("nexus upgrade finalize"));
             changeCatalogueThrough("n2");
 
@@ -97,7 +97,7 @@ class UpgradeSystemTest {
         assertThat(current.awaitLevel(READY)).as("equal digests").isTrue();
         for (NodeProcess node : current.nodes()) {
             load.verifyOn(node.grpcAddress());
-            assertThat(DemoCluster.status(node).getWarningsList()).noneMatch(warning -> warning.contains("upgrade"));
+            assertThat(LocalCluster.status(node).getWarningsList()).noneMatch(warning -> warning.contains("upgrade"));
             // Repair would make the digests equal after a divergence, so the logs must show none.
             assertThat(Files.readString(node.log())).doesNotContain("copies differ", "not what its position says");
         }
@@ -123,7 +123,7 @@ class UpgradeSystemTest {
         start(current, name, load);
     }
 
-    private static void start(DemoCluster build, String name, LedgerLoad load) {
+    private static void start(LocalCluster build, String name, LedgerLoad load) {
         build.node(name).start();
         build.awaitReady(build.node(name), READY);
         load.awaitSessions(SESSIONS_PER_STEP);

@@ -20,7 +20,7 @@ import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.WatchRequest;
 import io.nexus.api.v1.WatchResponse;
 import io.nexus.api.v1.WatchServiceGrpc;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,12 +40,12 @@ class WatchSystemTest {
     private static final String POOL = "watched";
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    private DemoCluster cluster;
+    private LocalCluster cluster;
     private Watcher watcher;
 
     @Test
     void watcher_goesOnAtTheNextNode_andHasWhatTheStoreHas(@TempDir Path dir) throws Exception {
-        cluster = new DemoCluster(
+        cluster = new LocalCluster(
                 3,
                 dir,
                 FreePorts.base(),
@@ -80,7 +80,7 @@ class WatchSystemTest {
     }
 
     private static boolean follows(NodeProcess node, int segment) {
-        return DemoCluster.status(node).getSegmentsList().stream()
+        return LocalCluster.status(node).getSegmentsList().stream()
                 .filter(status -> status.getSegment() == segment)
                 .map(SegmentStatus::getRole)
                 .anyMatch("follower"::equals);

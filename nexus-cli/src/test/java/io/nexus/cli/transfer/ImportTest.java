@@ -10,7 +10,7 @@ import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.InnerNode;
+import io.nexus.cli.local.EmbeddedNode;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -43,12 +43,12 @@ class ImportTest {
     @TempDir
     static Path dir;
 
-    private static InnerNode node;
+    private static EmbeddedNode node;
     private static NexusClient client;
 
     @BeforeAll
     static void start() throws IOException {
-        node = new InnerNode(dir.resolve("data"));
+        node = new EmbeddedNode(dir.resolve("data"));
         client = new NexusClient(List.of(node.grpc()), Duration.ofSeconds(20));
     }
 

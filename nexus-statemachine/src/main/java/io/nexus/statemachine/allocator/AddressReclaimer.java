@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Allocates an address that accounting shows in use although it has no lease. Lives for one batch. */
-record AddressReclaimer(StepDraft draft, Grants grants) {
+record AddressReclaimer(BatchTransaction draft, AllocateHandler grants) {
     /** An address that is in use must not wait for anyone else, so its use ends a hold or a quarantine. */
     private static final Set<Reason> OVERRIDDEN =
             Set.of(Reason.ADDRESS_HELD, Reason.ADDRESS_QUARANTINED, Reason.ADDRESS_DECLINED);
@@ -23,7 +23,7 @@ record AddressReclaimer(StepDraft draft, Grants grants) {
 
     /** Returns null if the unit has a lease now. */
     @Nullable
-    Rejected reclaim(long commandId, Held unit, SessionReport report, long leaseSeconds) {
+    Rejected reclaim(long commandId, UnitChange unit, SessionReport report, long leaseSeconds) {
         PoolState pool = unit.pool();
         Command.Allocate allocate = new Command.Allocate(
                 pool.instance(),
@@ -50,7 +50,7 @@ record AddressReclaimer(StepDraft draft, Grants grants) {
     }
 
     /** The last holder if the report may be its own; otherwise the first identity of the user name without a lease. */
-    private Identity identity(Held unit, SessionReport report) {
+    private Identity identity(UnitChange unit, SessionReport report) {
         FormerRow former = unit.former();
         if (former != null
                 && former.owner().duid().length == 0

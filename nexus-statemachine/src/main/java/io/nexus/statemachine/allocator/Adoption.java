@@ -85,14 +85,14 @@ final class Adoption {
 
     /** Why the command has to wait until it is settled what others have; null if it has not. */
     @Nullable
-    Rejected refusal(Command command, StepDraft draft, Map<Integer, PoolState> pools) {
+    Rejected refusal(Command command, BatchTransaction draft, Map<Integer, PoolState> pools) {
         RecoveryRow now = row;
         if (now == null || now.settled()) {
             return restored.refusal(command, draft, pools);
         }
         boolean waits = UNSAFE.contains(command.getClass())
                 || (PERSONAL.contains(command.getClass())
-                        && hasNothing(draft, pools, Subject.allOf(command).get(0)))
+                        && hasNothing(draft, pools, CommandScope.allOf(command).get(0)))
                 || (command instanceof TakeSeat take && hasNothing(draft, pools, take));
         return waits ? unsettled() : restored.refusal(command, draft, pools);
     }
@@ -110,7 +110,7 @@ final class Adoption {
                 "the segment was rebuilt, and it is not settled yet who has what: try again");
     }
 
-    private static boolean hasNothing(StepDraft draft, Map<Integer, PoolState> pools, TakeSeat take) {
+    private static boolean hasNothing(BatchTransaction draft, Map<Integer, PoolState> pools, TakeSeat take) {
         for (int instance : take.group().locals()) {
             PoolState pool = pools.get(instance);
             if (pool != null && draft.find(pool, take.owner()) != null) {
@@ -120,7 +120,7 @@ final class Adoption {
         return true;
     }
 
-    private static boolean hasNothing(StepDraft draft, Map<Integer, PoolState> pools, Subject subject) {
+    private static boolean hasNothing(BatchTransaction draft, Map<Integer, PoolState> pools, CommandScope subject) {
         PoolState pool = pools.get(subject.instance());
         return pool != null && subject.owner() != null && draft.find(pool, subject.owner()) == null;
     }
@@ -132,7 +132,7 @@ final class Adoption {
      * owner has instead; nothing for one that no pool here has room for, whose unit is reserved for somebody else, or that
      * is history: its time is over, or its owner gave it back since.
      */
-    Outcome adopt(AdoptOrphans command, StepDraft draft, Map<Integer, PoolState> pools) {
+    Outcome adopt(AdoptOrphans command, BatchTransaction draft, Map<Integer, PoolState> pools) {
         RecoveryRow now = row;
         boolean ofRecovery = command.incarnation() != 0;
         if (ofRecovery && (now == null || now.incarnation() != command.incarnation() || now.settled())) {
@@ -141,7 +141,7 @@ final class Adoption {
         Count count = new Count();
         List<Allocation> answers = new ArrayList<>();
         for (Orphan orphan : command.orphans()) {
-            Held held = adopt(orphan, draft, pools.get(orphan.instance()), count);
+            UnitChange held = adopt(orphan, draft, pools.get(orphan.instance()), count);
             if (held != null) {
                 answers.add(held.allocation());
             }
@@ -163,14 +163,14 @@ final class Adoption {
         private long collided;
     }
 
-    private @Nullable Held adopt(Orphan orphan, StepDraft draft, @Nullable PoolState pool, Count count) {
+    private @Nullable UnitChange adopt(Orphan orphan, BatchTransaction draft, @Nullable PoolState pool, Count count) {
         AllocationRow theirs = pool == null || pool.isSealed() ? null : decode(orphan.row());
         if (theirs == null || pool == null || !pool.isInside(orphan.unit()) || !mayBeHis(pool.plan(), orphan.unit())) {
             return null;
         }
         pool.hearOf(theirs.causalLength());
         draft.pools().touch(pool);
-        Held held = draft.at(pool, orphan.unit());
+        UnitChange held = draft.at(pool, orphan.unit());
         if (held.isAllocated()) {
             AllocationRow ours = held.row();
             boolean same = ours.owner().equals(theirs.owner());
@@ -180,8 +180,8 @@ final class Adoption {
             }
             return held;
         }
-        Held known = draft.ofOwner(pool, theirs.owner());
-        Held instead = known != null && known.isAllocated() ? known : null;
+        UnitChange known = draft.ofOwner(pool, theirs.owner());
+        UnitChange instead = known != null && known.isAllocated() ? known : null;
         boolean isOver = theirs.endedBy(draft.clockMillis());
         if (isOver || draft.history().isGivenBackSince(pool, orphan.unit(), theirs)) {
             new RestoredUnits(draft, restored).remember(pool, orphan.unit(), theirs);
@@ -198,7 +198,7 @@ final class Adoption {
         }
         int generation = Math.max(theirs.causalLength(), pool.nextCausalLength());
         long earliest = draft.history().lastEnd(pool, orphan.unit());
-        Held given = draft.give(pool, orphan.unit(), entered(theirs, generation, earliest, draft), false);
+        UnitChange given = draft.give(pool, orphan.unit(), entered(theirs, generation, earliest, draft), false);
         if (instead == null && !isReserved) {
             count.adopted++;
             return given;
@@ -234,7 +234,7 @@ final class Adoption {
      *
      * @param earliestMillis others had the unit here until then: two tenures of one unit at one time must never be
      */
-    static AllocationRow entered(AllocationRow theirs, int generation, long earliestMillis, StepDraft draft) {
+    static AllocationRow entered(AllocationRow theirs, int generation, long earliestMillis, BatchTransaction draft) {
         long now = draft.clockMillis();
         long allocatedAt = Math.max(Math.min(theirs.allocatedAtMillis(), now), earliestMillis);
         long attachedAt = Math.max(Math.min(theirs.attachedAtMillis(), now), earliestMillis);
@@ -242,7 +242,7 @@ final class Adoption {
     }
 
     /** Its owner has had it here all the time, and elsewhere only from now on: until now it is noted where he had it. */
-    private static AllocationRow extended(AllocationRow ours, AllocationRow theirs, StepDraft draft) {
+    private static AllocationRow extended(AllocationRow ours, AllocationRow theirs, BatchTransaction draft) {
         boolean isThere = theirs.attachment().equals(ours.attachment());
         long attachedAt = isThere ? ours.attachedAtMillis() : Math.max(draft.clockMillis(), ours.allocatedAtMillis());
         int generation = Math.max(ours.causalLength(), theirs.causalLength());
@@ -250,7 +250,7 @@ final class Adoption {
     }
 
     private static AllocationRow entered(
-            AllocationRow theirs, int generation, long allocatedAtMillis, long attachedAtMillis, StepDraft draft) {
+            AllocationRow theirs, int generation, long allocatedAtMillis, long attachedAtMillis, BatchTransaction draft) {
         return new AllocationRow(
                 theirs.type(),
                 generation,
@@ -274,7 +274,7 @@ final class Adoption {
      *
      * @param before what was left of the unit until now: it rests for no less than that
      */
-    static FormerRow rest(AllocationRow given, @Nullable FormerRow before, StepDraft draft) {
+    static FormerRow rest(AllocationRow given, @Nullable FormerRow before, BatchTransaction draft) {
         long now = draft.clockMillis();
         long his = given.type() == AllocType.PERMANENT ? REST_MILLIS_MAX : given.expiresAtMillis() - now;
         long left = before == null ? his : Math.max(his, before.restedAtMillis() - now);

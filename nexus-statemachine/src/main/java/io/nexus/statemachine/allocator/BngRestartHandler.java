@@ -17,12 +17,12 @@ final class BngRestartHandler {
 
     private static final int BNGS_MAX = 256;
 
-    private final StepDraft draft;
+    private final BatchTransaction draft;
     private final GatewayReleases releases;
     private final LeaseUsageWriter writer;
     private int visited;
 
-    BngRestartHandler(StepDraft draft, GatewayReleases releases, LeaseUsageWriter writer) {
+    BngRestartHandler(BatchTransaction draft, GatewayReleases releases, LeaseUsageWriter writer) {
         this.draft = draft;
         this.releases = releases;
         this.writer = writer;
@@ -45,7 +45,7 @@ final class BngRestartHandler {
         visited += units.size();
         long ended = 0;
         for (long unit : units) {
-            Held lease = draft.at(pool, unit);
+            UnitChange lease = draft.at(pool, unit);
             if (!releases.settle(lease)) {
                 ended += (command.isUnbound() ? endUnbound(lease, command) : endSessions(lease, command)) ? 1 : 0;
             }
@@ -53,7 +53,7 @@ final class BngRestartHandler {
         return new Outcome.ReleasedPart(ended, units.size() < room ? 0 : units.get(room - 1) + 1);
     }
 
-    private boolean endUnbound(Held lease, EndBngSessions command) {
+    private boolean endUnbound(UnitChange lease, EndBngSessions command) {
         AllocationRow row = lease.row();
         boolean ends = row.usage().binding() == null
                 && row.type() != AllocType.PERMANENT
@@ -64,7 +64,7 @@ final class BngRestartHandler {
         return ends;
     }
 
-    private boolean endSessions(Held lease, EndBngSessions command) {
+    private boolean endSessions(UnitChange lease, EndBngSessions command) {
         SessionList sessions = new SessionList(lease.row(), draft.clockMillis());
         boolean endsOwnSession = sessions
                 .take(session -> BngIndex.isIndexed(session)

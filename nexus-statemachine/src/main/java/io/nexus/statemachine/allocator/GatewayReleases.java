@@ -33,8 +33,8 @@ final class GatewayReleases {
 
     private static final byte[] NOTHING = new byte[0];
 
-    private final StepDraft draft;
-    private final Replays replays;
+    private final BatchTransaction draft;
+    private final CommandDeduplicator replays;
     private int ended;
     private int spared; // looked at, and left alone
     private final int rowsMax;
@@ -44,7 +44,7 @@ final class GatewayReleases {
      * @param rowsMax changed in one batch
      * @param cutOff instances with releases that are not carried out; kept up to date here
      */
-    GatewayReleases(StepDraft draft, Replays replays, int rowsMax, Set<Integer> cutOff) {
+    GatewayReleases(BatchTransaction draft, CommandDeduplicator replays, int rowsMax, Set<Integer> cutOff) {
         this.cutOff = cutOff;
         this.draft = draft;
         this.replays = replays;
@@ -148,7 +148,7 @@ final class GatewayReleases {
     }
 
     private void end(PoolState pool, long unit) {
-        Held held = draft.at(pool, unit);
+        UnitChange held = draft.at(pool, unit);
         if (!settle(held)) {
             ended++;
             replays.rememberEnd(held, draft.clockMillis());
@@ -200,7 +200,7 @@ final class GatewayReleases {
     }
 
     /** True if the unit was over already, and its row says so now. */
-    boolean settle(Held held) {
+    boolean settle(UnitChange held) {
         Cutoff cutoff = held.isAllocated() ? held.pool().sessions().of(held.row()) : null;
         if (cutoff == null) {
             return false;
@@ -214,7 +214,7 @@ final class GatewayReleases {
     }
 
     /** Ends what is over of all that a command is about, so that it sees the pool as it is. */
-    void settle(Subject subject, @Nullable PoolState pool) {
+    void settle(CommandScope subject, @Nullable PoolState pool) {
         if (pool == null || !pool.sessions().isCutOff()) {
             return;
         }

@@ -68,7 +68,7 @@ final class HistoryNotes {
     }
 
     /** @param endedAtMillis now, or earlier if it was decided then */
-    void note(Held held, EndReason reason, long endedAtMillis) {
+    void note(UnitChange held, EndReason reason, long endedAtMillis) {
         AllocationRow row = held.row();
         if (held.pool().terms().historySeconds() > 0 && row.attachedAtMillis() < endedAtMillis) {
             byte[] key = RowKeys.history(held.pool().instance(), held.unit(), endedAtMillis);

@@ -31,12 +31,12 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
     }
 
     /** Does nothing if the address is allocated again, has left the pool, or can no longer be in use. */
-    void apply(StepDraft draft, PoolState pool) {
+    void apply(BatchTransaction draft, PoolState pool) {
         long now = draft.clockMillis();
         if (untilMillis <= now || pool.isSealed() || !pool.isInside(unit) || !Adoption.mayBeHis(pool.plan(), unit)) {
             return;
         }
-        Held held = draft.at(pool, unit);
+        UnitChange held = draft.at(pool, unit);
         if (held.isAllocated()) {
             return;
         }
@@ -55,8 +55,8 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
     }
 
     /** A subscriber has at most one address or right to return in a pool, and never a right to a reserved address. */
-    private boolean holderMayReturn(StepDraft draft, PoolState pool) {
-        Held other = draft.ofOwner(pool, lease.owner());
+    private boolean holderMayReturn(BatchTransaction draft, PoolState pool) {
+        UnitChange other = draft.ofOwner(pool, lease.owner());
         return (other == null || other.unit() == unit) && pool.reservations().at(unit) == null;
     }
 }

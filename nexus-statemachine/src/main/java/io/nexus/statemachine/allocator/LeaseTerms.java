@@ -83,7 +83,7 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
      * @param attachment as the caller told it
      */
     @Nullable
-    AllocationRow extend(AllocationRow row, Stage stage, Attachment attachment, StepDraft draft) {
+    AllocationRow extend(AllocationRow row, Stage stage, Attachment attachment, BatchTransaction draft) {
         Attachment where = row.attachment().after(attachment);
         // A row may be from later than now: from a backup of another clock, written before such times were held back.
         long clockMillis = Math.max(draft.clockMillis(), row.allocatedAtMillis());

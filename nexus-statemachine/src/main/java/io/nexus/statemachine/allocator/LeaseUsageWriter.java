@@ -6,15 +6,15 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
 
 /** Writes changed sessions into a lease's row, and ends the lease when its last session is gone. Lives for one batch. */
-record LeaseUsageWriter(StepDraft draft, Replays replays) {
-    void write(Held lease, LeaseUsage usage) {
+record LeaseUsageWriter(BatchTransaction draft, CommandDeduplicator replays) {
+    void write(UnitChange lease, LeaseUsage usage) {
         if (!usage.equals(lease.row().usage())) {
             draft.replace(lease, lease.row().withUsage(usage, draft.incarnation(), draft.seq()));
         }
     }
 
     /** Returns true if the lease ended. */
-    boolean endIfUnused(Held lease, EndReason reason) {
+    boolean endIfUnused(UnitChange lease, EndReason reason) {
         if (!mayEnd(lease.row())) {
             return false;
         }
@@ -22,13 +22,13 @@ record LeaseUsageWriter(StepDraft draft, Replays replays) {
         return true;
     }
 
-    void end(Held lease, EndReason reason) {
+    void end(UnitChange lease, EndReason reason) {
         replays.rememberEnd(lease, draft.clockMillis());
         draft.end(lease, Remains.released(lease, draft.clockMillis(), draft), reason);
     }
 
     /** Frees an address that no BNG was ever given, so it needs neither a hold nor a quarantine. */
-    void discardIfUnused(Held lease) {
+    void discardIfUnused(UnitChange lease) {
         if (lease.row().usage().foreignUseUntilMillis() != 0) {
             endIfUnused(lease, EndReason.UNCONFIRMED);
         } else if (mayEnd(lease.row())) {

@@ -39,11 +39,11 @@ final class LoginHandler {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private final Map<Integer, PoolState> pools;
-    private final StepDraft draft;
+    private final BatchTransaction draft;
     private final GatewayReleases releases;
     private final LeaseUsageWriter writer;
 
-    LoginHandler(Map<Integer, PoolState> pools, StepDraft draft, GatewayReleases releases, LeaseUsageWriter writer) {
+    LoginHandler(Map<Integer, PoolState> pools, BatchTransaction draft, GatewayReleases releases, LeaseUsageWriter writer) {
         this.pools = pools;
         this.draft = draft;
         this.releases = releases;
@@ -52,9 +52,9 @@ final class LoginHandler {
 
     /** @param engine applies the wrapped step */
     Outcome login(Login command, Function<Command, Outcome> engine) {
-        List<Subject> subjects = Subject.allOf(command.step());
+        List<CommandScope> subjects = CommandScope.allOf(command.step());
         Identity owner = Invariant.present(subjects.get(0).owner(), "a login without an identity");
-        List<Held> rows = rowsOf(subjects, owner.subscriber());
+        List<UnitChange> rows = rowsOf(subjects, owner.subscriber());
         Rejected mismatch = check(command, owner, subjects.get(0).prefix(), rows);
         if (mismatch != null) {
             return mismatch;
@@ -67,7 +67,7 @@ final class LoginHandler {
         // The answer may name a lease in another segment, or, for a replayed command, one that has ended.
         Allocation granted = accepted.allocations().get(0);
         PoolState pool = pools.get(granted.instance());
-        Held lease = pool == null ? null : draft.at(pool, granted.unit());
+        UnitChange lease = pool == null ? null : draft.at(pool, granted.unit());
         if (lease == null || !lease.isAllocated() || lease.row().causalLength() != granted.causalLength()) {
             return outcome;
         }
@@ -75,9 +75,9 @@ final class LoginHandler {
         return Accepted.of(accepted.changed(), lease.allocation());
     }
 
-    private List<Held> rowsOf(List<Subject> subjects, String subscriber) {
-        List<Held> rows = new ArrayList<>();
-        for (int instance : subjects.stream().map(Subject::instance).distinct().toList()) {
+    private List<UnitChange> rowsOf(List<CommandScope> subjects, String subscriber) {
+        List<UnitChange> rows = new ArrayList<>();
+        for (int instance : subjects.stream().map(CommandScope::instance).distinct().toList()) {
             PoolState pool = pools.get(instance);
             if (pool != null && !pool.isSealed()) {
                 rows.addAll(draft.rowsOf(pool, subscriber));
@@ -87,9 +87,9 @@ final class LoginHandler {
     }
 
     /** The identity's lease, else its right to return, else null. */
-    private static @Nullable UnitRow rowOf(Identity owner, List<Held> rows) {
+    private static @Nullable UnitRow rowOf(Identity owner, List<UnitChange> rows) {
         UnitRow found = null;
-        for (Held held : rows) {
+        for (UnitChange held : rows) {
             UnitRow row = held.now();
             if (row != null && row.owner().equals(owner) && !(found instanceof AllocationRow)) {
                 found = row;
@@ -99,15 +99,15 @@ final class LoginHandler {
     }
 
     /** Null if the login may use this identity. */
-    private @Nullable Rejected check(Login command, Identity owner, @Nullable Prefix requested, List<Held> rows) {
+    private @Nullable Rejected check(Login command, Identity owner, @Nullable Prefix requested, List<UnitChange> rows) {
         Attachment attachment = attachmentOf(command.step());
         boolean isOwnUnusable = false;
         boolean isOwnSameLine = false;
         boolean holdsLease = false;
         boolean lineHasOtherIdentity = false;
         int otherLines = 0;
-        List<Held> leases = rows.stream().filter(ReportHandler::isLineLease).toList();
-        for (Held held : leases) {
+        List<UnitChange> leases = rows.stream().filter(ReportHandler::isLineLease).toList();
+        for (UnitChange held : leases) {
             LineOccupancy occupancy =
                     LineOccupancy.of(held.row(), command.attempt(), attachment, leases.size() > 1, draft.clockMillis());
             boolean isWanted = requested == null
@@ -162,7 +162,7 @@ final class LoginHandler {
     }
 
     /** @param before the identity's row before the step */
-    private void record(Held lease, @Nullable UnitRow before, LoginAttempt attempt) {
+    private void record(UnitChange lease, @Nullable UnitRow before, LoginAttempt attempt) {
         long now = draft.clockMillis();
         SessionList sessions = new SessionList(lease.row(), now);
         if (sessions.has(session -> session.isPending() && session.attempt() == attempt.attempt())) {
@@ -199,7 +199,7 @@ final class LoginHandler {
             return Accepted.UNCHANGED;
         }
         boolean changed = false;
-        for (Held lease : draft.rowsOf(pool, command.subscriber())) {
+        for (UnitChange lease : draft.rowsOf(pool, command.subscriber())) {
             if (!lease.isAllocated() || releases.settle(lease)) {
                 continue;
             }

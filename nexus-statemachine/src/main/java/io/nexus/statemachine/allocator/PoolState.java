@@ -28,7 +28,7 @@ final class PoolState {
     private UnitBitmap units;
 
     private final RoaringBitmap given = new RoaringBitmap();
-    private final Leftovers leftovers = new Leftovers();
+    private final HoldIndex leftovers = new HoldIndex();
     private final Reservations reservations = new Reservations();
     private final RoaringBitmap reserved = new RoaringBitmap();
     private final GatewaySessions sessions = new GatewaySessions();
@@ -103,7 +103,7 @@ final class PoolState {
     }
 
     /** Units that nobody has but that are not free for everybody. */
-    Leftovers leftovers() {
+    HoldIndex leftovers() {
         return leftovers;
     }
 

@@ -118,7 +118,7 @@ final class Refusals {
                 pool.entry().spec().id());
     }
 
-    static Rejected holdsAnother(Held held) {
+    static Rejected holdsAnother(UnitChange held) {
         return Rejected.because(
                 Reason.ADDRESS_TAKEN,
                 "%s holds %s in pool %s already: release it to get another",

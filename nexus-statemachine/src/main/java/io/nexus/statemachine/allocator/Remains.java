@@ -23,7 +23,7 @@ public final class Remains {
      * @param atMillis by the state's clock
      */
     private record End(int incarnation, long seq, long atMillis) {
-        static End of(StepDraft draft, long atMillis) {
+        static End of(BatchTransaction draft, long atMillis) {
             return new End(draft.incarnation(), draft.seq(), atMillis);
         }
     }
@@ -35,7 +35,7 @@ public final class Remains {
      *
      * @param endedAtMillis now, or earlier if it was decided then
      */
-    static @Nullable FormerRow released(Held held, long endedAtMillis, StepDraft draft) {
+    static @Nullable FormerRow released(UnitChange held, long endedAtMillis, BatchTransaction draft) {
         boolean isReserved = held.pool().reservations().at(held.unit()) != null;
         return isReserved ? null : released(held.pool().terms(), held.row(), End.of(draft, endedAtMillis));
     }
@@ -77,7 +77,7 @@ public final class Remains {
     }
 
     /** Of one whose owner found the address in use elsewhere. Null: the pool gives it out again at once. */
-    static @Nullable FormerRow declined(PoolTerms terms, AllocationRow row, StepDraft draft) {
+    static @Nullable FormerRow declined(PoolTerms terms, AllocationRow row, BatchTransaction draft) {
         End now = End.of(draft, draft.clockMillis());
         return terms.declineSeconds() == 0 ? null : former(Kind.DECLINED, row, now, 0, terms.declineSeconds());
     }
@@ -95,7 +95,7 @@ public final class Remains {
     }
 
     /** Of what must rest although its unit is reserved: nobody is looked for that could have it earlier. */
-    static FormerRow unusable(FormerRow resting, StepDraft draft) {
+    static FormerRow unusable(FormerRow resting, BatchTransaction draft) {
         return new FormerRow(
                 Kind.DECLINED,
                 resting.owner(),
@@ -108,12 +108,12 @@ public final class Remains {
     }
 
     /** Of what an owner could have come back to, once it has something else in the pool. Null: nothing, it has rested. */
-    static @Nullable FormerRow abandoned(FormerRow former, StepDraft draft) {
+    static @Nullable FormerRow abandoned(FormerRow former, BatchTransaction draft) {
         return former.restedAtMillis() <= draft.clockMillis() ? null : rested(former, draft);
     }
 
     /** Of what nobody has a right to return to: when it can be given again. */
-    static FormerRow rested(FormerRow former, StepDraft draft) {
+    static FormerRow rested(FormerRow former, BatchTransaction draft) {
         return new FormerRow(
                 Kind.RESTING,
                 former.owner(),

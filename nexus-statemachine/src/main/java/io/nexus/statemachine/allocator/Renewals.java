@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * the owner is counts once: it may have moved on before the command comes again. Lives for one batch.
  */
 final class Renewals {
-    private final StepDraft draft;
-    private final Replays replays;
+    private final BatchTransaction draft;
+    private final CommandDeduplicator replays;
 
-    Renewals(StepDraft draft, Replays replays) {
+    Renewals(BatchTransaction draft, CommandDeduplicator replays) {
         this.draft = draft;
         this.replays = replays;
     }
@@ -34,7 +34,7 @@ final class Renewals {
         if (command.ttlSeconds() < 0) {
             return Refusals.invalid("ttl_seconds", "must not be negative: " + command.ttlSeconds());
         }
-        Held held = draft.find(pool, command.owner());
+        UnitChange held = draft.find(pool, command.owner());
         if (held == null) {
             return Refusals.nothingHeld(pool, command.owner(), null);
         }
@@ -44,7 +44,7 @@ final class Renewals {
         if (!held.isOf(command.generation())) {
             return Refusals.generationChanged(pool, command.owner(), command.generation());
         }
-        LeaseTerms terms = LeaseTerms.ofRenewal(held.row(), command.ttlSeconds(), Grants.poolTtl(pool));
+        LeaseTerms terms = LeaseTerms.ofRenewal(held.row(), command.ttlSeconds(), AllocateHandler.poolTtl(pool));
         return goOn(commandId, held, terms, command.attachment());
     }
 
@@ -53,7 +53,7 @@ final class Renewals {
         if (unusable != null || pool == null) {
             return unusable == null ? Refusals.unknownPool(command.instance()) : unusable;
         }
-        Held held = draft.find(pool, command.owner());
+        UnitChange held = draft.find(pool, command.owner());
         Prefix prefix = command.prefix();
         if (held == null || (prefix != null && !prefix.equals(held.allocation().prefix()))) {
             return Refusals.nothingHeld(pool, command.owner(), prefix);
@@ -61,7 +61,7 @@ final class Renewals {
         if (held.row().commandId() == commandId) {
             return Refusals.idReused("the offer");
         }
-        long poolTtl = Grants.poolTtl(pool);
+        long poolTtl = AllocateHandler.poolTtl(pool);
         String invalid = LeaseTerms.problem(command.type(), command.ttlSeconds(), poolTtl);
         if (invalid != null) {
             return Refusals.invalid("ttl_seconds", invalid);
@@ -86,7 +86,7 @@ final class Renewals {
     }
 
     /** Remembered only if it says where the owner is: most renewals do not, and leave nothing but their row. */
-    private Outcome goOn(long commandId, Held held, LeaseTerms terms, Attachment told) {
+    private Outcome goOn(long commandId, UnitChange held, LeaseTerms terms, Attachment told) {
         boolean isNews = !told.isNone() && replays.find(commandId) == null;
         boolean changed = extend(held, terms, Stage.ACTIVE, isNews ? told : Attachment.NONE);
         if (isNews) {
@@ -96,7 +96,7 @@ final class Renewals {
     }
 
     /** Also where the deadline has passed: until the log says so the lease is held. False if nothing changes. */
-    boolean extend(Held held, LeaseTerms terms, Stage stage, Attachment attachment) {
+    boolean extend(UnitChange held, LeaseTerms terms, Stage stage, Attachment attachment) {
         AllocationRow extended = terms.extend(held.row(), stage, attachment, draft);
         if (extended == null) {
             return false;

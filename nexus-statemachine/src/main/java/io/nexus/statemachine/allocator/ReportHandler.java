@@ -34,7 +34,7 @@ final class ReportHandler {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private final Context context;
-    private final StepDraft draft;
+    private final BatchTransaction draft;
     private final Report command;
     private final SessionReport report;
     private final ReportMatcher matcher;
@@ -50,8 +50,8 @@ final class ReportHandler {
 
     /** The parts of the batch that a report uses. */
     record Context(
-            StepDraft draft,
-            Replays replays,
+            BatchTransaction draft,
+            CommandDeduplicator replays,
             GatewayReleases releases,
             Renewals renewals,
             LeaseUsageWriter writer,
@@ -111,7 +111,7 @@ final class ReportHandler {
         }
         // A shared user name may have many rows. A report that extends what it names need not read them.
         if (!report.subscriber().isEmpty() && (!isReplaced || report.is(Flag.STOP))) {
-            List<Held> leases = draft.rowsOf(pool, report.subscriber());
+            List<UnitChange> leases = draft.rowsOf(pool, report.subscriber());
             leases.removeIf(held -> !isLineLease(held));
             Reference unnamed = leases.size() == 1 ? Reference.ONLY_LEASE : Reference.UNNAMED;
             leases.forEach(held -> candidates.putIfAbsent(held.unit(), isReplaced ? Reference.REPLACED : unnamed));
@@ -123,15 +123,15 @@ final class ReportHandler {
     }
 
     /** What a DHCPv6 client holds under its DUID is that client's to renew and release. */
-    static boolean isLineLease(Held held) {
+    static boolean isLineLease(UnitChange held) {
         return held.isAllocated() && held.row().owner().duid().length == 0;
     }
 
-    private boolean isOfSession(Held held, Reference reference) {
+    private boolean isOfSession(UnitChange held, Reference reference) {
         return isLineLease(held) && matcher.matches(held.row(), reference);
     }
 
-    private void apply(long commandId, Held held, Reference reference) {
+    private void apply(long commandId, UnitChange held, Reference reference) {
         if (isOfSession(held, reference)) {
             if (reference != Reference.REPLACED || report.is(Flag.STOP)) {
                 track(held, new SessionList(held.row(), draft.clockMillis()));
@@ -148,7 +148,7 @@ final class ReportHandler {
 
     /* --------------- a lease of the session's line --------------- */
 
-    private void track(Held lease, SessionList sessions) {
+    private void track(UnitChange lease, SessionList sessions) {
         AllocationRow row = lease.row();
         long now = draft.clockMillis();
         Binding binding = row.usage().binding();
@@ -188,7 +188,7 @@ final class ReportHandler {
         }
     }
 
-    private void extend(Held lease, SessionList sessions, Binding binding, long deadlineMillis) {
+    private void extend(UnitChange lease, SessionList sessions, Binding binding, long deadlineMillis) {
         long now = draft.clockMillis();
         Attachment attached = lease.row().attachment();
         boolean isOwnAttachment = binding.isAt(attached.gateway());
@@ -204,7 +204,7 @@ final class ReportHandler {
     }
 
     /** Two BNGs take turns reporting the address: the device is online at both, or two devices look alike. */
-    private void noteSecondBng(Held lease, SessionList sessions, SessionTracker.Result result) {
+    private void noteSecondBng(UnitChange lease, SessionList sessions, SessionTracker.Result result) {
         AccountingSession previous = result.previous();
         if (previous == null) {
             return;
@@ -222,7 +222,7 @@ final class ReportHandler {
     /* --------------- an address that is not the line's --------------- */
 
     /** The lease ended under the session, or never existed. */
-    private void reclaim(long commandId, Held unit) {
+    private void reclaim(long commandId, UnitChange unit) {
         if (report.is(Flag.STOP) || command.isOutdated() || hasStopped) {
             return;
         }
@@ -235,7 +235,7 @@ final class ReportHandler {
             refusal = refused;
             return;
         }
-        Held lease = draft.at(pool, unit.unit());
+        UnitChange lease = draft.at(pool, unit.unit());
         SessionList sessions = new SessionList(lease.row(), draft.clockMillis());
         if (!LineOccupancy.mayHaveUnrecordedSession(lease.row())) {
             sessions.add(AccountingSession.placeholder(
@@ -248,7 +248,7 @@ final class ReportHandler {
     }
 
     /** Lists the other line's session, so that the address is given to no third line when its lease ends. */
-    private void trackForeign(Held lease) {
+    private void trackForeign(UnitChange lease) {
         if (hasStopped || (command.isOutdated() && !report.is(Flag.STOP))) {
             return;
         }
@@ -270,7 +270,7 @@ final class ReportHandler {
         context.writer.write(lease, sessions.toUsage(usage.binding()));
     }
 
-    private AddressConflict conflict(Held lease, @Nullable AccountingSession holder) {
+    private AddressConflict conflict(UnitChange lease, @Nullable AccountingSession holder) {
         AllocationRow row = lease.row();
         return new AddressConflict(
                 pool.plan().prefix(lease.unit()),

@@ -20,9 +20,9 @@ final class Reserving {
     private static final byte[] NO_MAC = {};
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    private final StepDraft draft;
+    private final BatchTransaction draft;
 
-    Reserving(StepDraft draft) {
+    Reserving(BatchTransaction draft) {
         this.draft = draft;
     }
 
@@ -64,7 +64,7 @@ final class Reserving {
                     "ip",
                     "a pool has at most " + Reservations.RESERVATIONS_MAX + " reservations, and this one has them");
         }
-        Held held = draft.at(pool, unit);
+        UnitChange held = draft.at(pool, unit);
         if (held.isAllocated() && !claimant.is(held.row().owner(), held.row().mac())) {
             return Refusals.taken(pool, unit);
         }
@@ -78,7 +78,7 @@ final class Reserving {
      * Nobody comes back to a unit that is reserved from now on; but it rests as long as it would have, unless it is reserved for
      * its last owner.
      */
-    private void clear(Held held, Claimant claimant) {
+    private void clear(UnitChange held, Claimant claimant) {
         FormerRow left = held.former();
         if (left != null && left.kind() != FormerRow.Kind.DECLINED) {
             boolean isHis = left.kind().isForItsOwner() && claimant.is(left.owner(), NO_MAC);
@@ -106,7 +106,7 @@ final class Reserving {
      * What is reserved does not rest for its claimant; for everybody else it does, from its last use. Where the history is kept
      * for less than the quarantine, it may have been in use until the history begins.
      */
-    private void rest(Held held, Claimant claimant) {
+    private void rest(UnitChange held, Claimant claimant) {
         PoolState pool = held.pool();
         long now = draft.clockMillis();
         long restMillis = pool.terms().quarantineSeconds() * MILLIS_PER_SECOND;

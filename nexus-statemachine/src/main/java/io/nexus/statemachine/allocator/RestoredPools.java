@@ -82,12 +82,12 @@ final class RestoredPools {
 
     /** Why the command has to wait until it is known again who has what; null if it has not. */
     @Nullable
-    Rejected refusal(Command command, StepDraft draft, Map<Integer, PoolState> states) {
+    Rejected refusal(Command command, BatchTransaction draft, Map<Integer, PoolState> states) {
         if (filling.isEmpty()) {
             return null;
         }
         boolean isAbout = command instanceof Command.ReleaseGateway release && filling.contains(release.instance());
-        for (Subject subject : Subject.allOf(command)) {
+        for (CommandScope subject : CommandScope.allOf(command)) {
             PoolState pool = states.get(subject.instance());
             if (pool != null && subject.owner() != null && draft.find(pool, subject.owner()) != null) {
                 return null;

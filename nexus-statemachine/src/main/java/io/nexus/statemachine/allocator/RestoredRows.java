@@ -40,12 +40,12 @@ final class RestoredRows {
     private static final int PERCENT_MAX = 100;
 
     private final RestoredPools restored;
-    private final StepDraft draft;
+    private final BatchTransaction draft;
     private final Reserving reserving;
     private final Map<Integer, PoolState> pools;
     private final RestoredUnits units;
 
-    RestoredRows(RestoredPools restored, StepDraft draft, Reserving reserving, Map<Integer, PoolState> pools) {
+    RestoredRows(RestoredPools restored, BatchTransaction draft, Reserving reserving, Map<Integer, PoolState> pools) {
         this.restored = restored;
         this.draft = draft;
         this.reserving = reserving;
@@ -183,7 +183,7 @@ final class RestoredRows {
 
     /** Since when the unit is whose it is, or nobody's; now, if nothing is known of it. */
     private long hadSince(PoolState pool, long unit) {
-        Held here = draft.at(pool, unit);
+        UnitChange here = draft.at(pool, unit);
         FormerRow left = here.former();
         long since = here.isAllocated()
                 ? here.row().attachedAtMillis()

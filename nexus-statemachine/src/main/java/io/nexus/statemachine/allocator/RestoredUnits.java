@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * allocation that cannot come back becomes history. Lives for one batch.
  */
 final class RestoredUnits {
-    private final StepDraft draft;
+    private final BatchTransaction draft;
     private final RestoredPools restored;
 
-    RestoredUnits(StepDraft draft, RestoredPools restored) {
+    RestoredUnits(BatchTransaction draft, RestoredPools restored) {
         this.draft = draft;
         this.restored = restored;
     }
@@ -40,7 +40,7 @@ final class RestoredUnits {
     @Nullable
     Refusal allocation(PoolState pool, long unit, AllocationRow theirs, boolean exact) {
         Refusal refusal = refusal(pool, unit, theirs, exact);
-        Held here = draft.at(pool, unit);
+        UnitChange here = draft.at(pool, unit);
         boolean isThere = refusal == null && here.isAllocated();
         if (isThere) {
             return null;
@@ -50,14 +50,14 @@ final class RestoredUnits {
             remember(pool, unit, theirs);
             return refusal;
         }
-        Held known = mayBeInUse ? null : draft.ofOwner(pool, theirs.owner());
+        UnitChange known = mayBeInUse ? null : draft.ofOwner(pool, theirs.owner());
         if (known != null && known.unit() != unit) {
             draft.abandon(known); // nobody has two in one pool, be it a right to return
         }
         pool.hearOf(theirs.causalLength());
         int generation = exact ? theirs.causalLength() : Math.max(theirs.causalLength(), pool.nextCausalLength());
         FormerRow before = here.former();
-        Held given = draft.give(pool, unit, Adoption.entered(theirs, generation, 0, draft), false);
+        UnitChange given = draft.give(pool, unit, Adoption.entered(theirs, generation, 0, draft), false);
         if (mayBeInUse) {
             draft.end(given, Adoption.rest(given.row(), before, draft), EndReason.SUPERSEDED);
         }
@@ -67,7 +67,7 @@ final class RestoredUnits {
     /** Without any effect. */
     @Nullable
     Refusal refusal(PoolState pool, long unit, AllocationRow theirs, boolean exact) {
-        Held here = draft.at(pool, unit);
+        UnitChange here = draft.at(pool, unit);
         if (here.isAllocated()) {
             boolean same = here.row().owner().equals(theirs.owner());
             return same ? null : new Refusal(Why.TAKEN, here.row().owner().subscriber());
@@ -78,7 +78,7 @@ final class RestoredUnits {
                 || isUsedSince(here, theirs.attachedAtMillis())) {
             return new Refusal(Why.ENDED, "");
         }
-        Held known = draft.ofOwner(pool, theirs.owner());
+        UnitChange known = draft.ofOwner(pool, theirs.owner());
         if (known != null && known.isAllocated()) {
             return new Refusal(Why.HAS_OTHER, known.allocation().prefix().toString());
         }
@@ -95,7 +95,7 @@ final class RestoredUnits {
         return isOneTooMany ? new Refusal(Why.HAS_OTHER, "as many as the pool allows") : null;
     }
 
-    private boolean isUsedSince(Held here, long millis) {
+    private boolean isUsedSince(UnitChange here, long millis) {
         FormerRow left = here.former();
         return (left != null && left.endedAtMillis() > millis)
                 || draft.history().firstAfter(here.pool(), here.unit(), millis) != null;
@@ -114,7 +114,7 @@ final class RestoredUnits {
         }
     }
 
-    private long nowOrNext(Held here) {
+    private long nowOrNext(UnitChange here) {
         FormerRow left = here.former();
         return here.isAllocated()
                 ? here.row().allocatedAtMillis()
@@ -126,7 +126,7 @@ final class RestoredUnits {
     /** Null if it is so now, is so already, or does not matter any more. */
     @Nullable
     Refusal former(PoolState pool, long unit, FormerRow theirs, boolean changes) {
-        Held here = draft.at(pool, unit);
+        UnitChange here = draft.at(pool, unit);
         boolean isOver = theirs.freeAtMillis() <= draft.clockMillis();
         if (here.isAllocated()) {
             boolean isLost = theirs.kind().isForItsOwner()

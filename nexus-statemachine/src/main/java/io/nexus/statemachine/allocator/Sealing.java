@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * of which somebody was told that it stays. Lives for one batch.
  */
 final class Sealing {
-    private final StepDraft draft;
-    private final Replays replays;
+    private final BatchTransaction draft;
+    private final CommandDeduplicator replays;
     private final GatewayReleases releases;
     private final ExpiryIndex expiry;
     private final RestoredPools restored;
 
-    Sealing(StepDraft draft, Replays replays, GatewayReleases releases, ExpiryIndex expiry, RestoredPools restored) {
+    Sealing(BatchTransaction draft, CommandDeduplicator replays, GatewayReleases releases, ExpiryIndex expiry, RestoredPools restored) {
         this.draft = draft;
         this.replays = replays;
         this.releases = releases;

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentDeduplicator {
     private final Map<Integer, PoolState> pools;
-    private final StepDraft draft;
-    private final Replays replays;
+    private final BatchTransaction draft;
+    private final CommandDeduplicator replays;
     private final long windowMillis;
 
-    SegmentDeduplicator(Map<Integer, PoolState> pools, StepDraft draft, Replays replays, long windowMillis) {
+    SegmentDeduplicator(Map<Integer, PoolState> pools, BatchTransaction draft, CommandDeduplicator replays, long windowMillis) {
         this.pools = pools;
         this.draft = draft;
         this.replays = replays;
@@ -181,14 +181,14 @@ final class SegmentDeduplicator {
 
     private @Nullable Allocation madeBy(long commandId, Identity holder, int instance) {
         PoolState pool = pools.get(instance);
-        Held held = pool == null ? null : draft.find(pool, holder);
+        UnitChange held = pool == null ? null : draft.find(pool, holder);
         return held != null && held.row().commandId() == commandId ? held.allocation() : null;
     }
 
     /** The allocation that the command made, if its end is still remembered. */
     private @Nullable Allocation ended(long commandId) {
         RecentRow.Entry entry = replays.find(commandId);
-        RecentRow.Ended ended = entry == null ? null : Grants.endedOf(entry, commandId);
+        RecentRow.Ended ended = entry == null ? null : AllocateHandler.endedOf(entry, commandId);
         PoolState pool = ended == null ? null : pools.get(ended.instance());
         return ended == null || pool == null ? null : ended.row().toAllocation(pool.entry(), ended.unit());
     }

@@ -165,7 +165,7 @@ public final class SegmentEngine implements Engine {
     public Applied apply(Batch batch, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
         clockMillis = Math.max(clockMillis, batch.stampMillis());
-        try (StepDraft draft = new StepDraft(stored, expiry, clockMillis, incarnation, seq)) {
+        try (BatchTransaction draft = new BatchTransaction(stored, expiry, clockMillis, incarnation, seq)) {
             Turn turn = new Turn(stored, draft);
             List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
             for (Envelope envelope : batch.commands()) {
@@ -181,7 +181,7 @@ public final class SegmentEngine implements Engine {
      */
     public List<RowUpdate> hold(List<LeaseHold> leases, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
-        try (StepDraft draft = new StepDraft(stored, expiry, clockMillis, incarnation, seq)) {
+        try (BatchTransaction draft = new BatchTransaction(stored, expiry, clockMillis, incarnation, seq)) {
             for (LeaseHold lease : leases) {
                 PoolState pool = pools.get(lease.instance());
                 if (pool != null) {
@@ -207,34 +207,34 @@ public final class SegmentEngine implements Engine {
 
     /** The work on one batch. */
     private final class Turn {
-        private final StepDraft draft;
-        private final Replays replays;
-        private final Grants grants;
+        private final BatchTransaction draft;
+        private final CommandDeduplicator replays;
+        private final AllocateHandler grants;
         private final Renewals renewals;
-        private final Endings endings;
+        private final ReleaseHandler endings;
         private final Reserving reserving;
         private final GatewayReleases releases;
         private final Sealing sealing;
         private final Shrinking shrinking;
         private final SeatBook seatBook;
-        private final GroupSeats seats;
+        private final PoolGroupBindingHandler seats;
         private final SegmentDeduplicator deduplicator;
         private final LoginHandler logins;
         private final ReportHandler.Context reports;
         private final BngRestartHandler restarts;
 
-        Turn(Rows stored, StepDraft draft) {
+        Turn(Rows stored, BatchTransaction draft) {
             this.draft = draft;
-            replays = new Replays(stored, recent);
+            replays = new CommandDeduplicator(stored, recent);
             releases = new GatewayReleases(draft, replays, releasedPerBatch, cutOff);
             renewals = new Renewals(draft, replays);
-            endings = new Endings(draft, replays);
-            grants = new Grants(draft, replays, releases, renewals, endings);
+            endings = new ReleaseHandler(draft, replays);
+            grants = new AllocateHandler(draft, replays, releases, renewals, endings);
             reserving = new Reserving(draft);
             sealing = new Sealing(draft, replays, releases, expiry, adoption.restored());
             shrinking = new Shrinking(draft, replays, releases, adoption.restored());
             seatBook = new SeatBook(stored);
-            seats = new GroupSeats(pools, seatBook, draft, replays, grants, renewals, endings);
+            seats = new PoolGroupBindingHandler(pools, seatBook, draft, replays, grants, renewals, endings);
             deduplicator = new SegmentDeduplicator(pools, draft, replays, recent.windowMillis(clockMillis));
             LeaseUsageWriter usages = new LeaseUsageWriter(draft, replays);
             logins = new LoginHandler(pools, draft, releases, usages);
@@ -247,7 +247,7 @@ public final class SegmentEngine implements Engine {
             Command command = DedupCommand.unwrap(proposed);
             Command step = SessionCommand.Login.unwrap(command);
             if (!cutOff.isEmpty()) { // first of all: what is over must not pass for something that its owner has
-                for (Subject subject : Subject.allOf(step)) {
+                for (CommandScope subject : CommandScope.allOf(step)) {
                     releases.settle(subject, pools.get(subject.instance()));
                 }
             }

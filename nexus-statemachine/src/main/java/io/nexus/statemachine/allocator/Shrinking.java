@@ -20,12 +20,12 @@ import org.roaringbitmap.RoaringBitmap;
  * excluded: who has something there keeps and renews it, and nobody gets anything new. Lives for one batch.
  */
 final class Shrinking {
-    private final StepDraft draft;
-    private final Replays replays;
+    private final BatchTransaction draft;
+    private final CommandDeduplicator replays;
     private final GatewayReleases releases;
     private final RestoredPools restored;
 
-    Shrinking(StepDraft draft, Replays replays, GatewayReleases releases, RestoredPools restored) {
+    Shrinking(BatchTransaction draft, CommandDeduplicator replays, GatewayReleases releases, RestoredPools restored) {
         this.draft = draft;
         this.replays = replays;
         this.releases = releases;
@@ -123,7 +123,7 @@ final class Shrinking {
     }
 
     /** Unless it was over already, with its gateway: that release counts what is left of it. */
-    private void end(Held held) {
+    private void end(UnitChange held) {
         if (!releases.settle(held)) {
             replays.rememberEnd(held, draft.clockMillis());
             draft.end(held, null, EndReason.SUPERSEDED);

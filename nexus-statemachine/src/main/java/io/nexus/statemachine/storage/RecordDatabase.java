@@ -18,13 +18,13 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** A small RocksDB with one column family and a write-ahead log, behind a {@link Gate}. Thread-safe. */
+/** A small RocksDB with one column family and a write-ahead log, behind a {@link NativeHandleGuard}. Thread-safe. */
 final class RecordDatabase implements AutoCloseable {
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final NativeResources natives = new NativeResources("the records");
 
-    private final Gate gate = new Gate("the records' store", natives::close);
+    private final NativeHandleGuard gate = new NativeHandleGuard("the records' store", natives::close);
     private final RocksDB db;
     private final WriteOptions synced;
     private final WriteOptions unsynced;

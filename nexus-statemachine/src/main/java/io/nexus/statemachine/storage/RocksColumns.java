@@ -40,7 +40,7 @@ import org.rocksdb.WriteOptions;
 
 /**
  * The database with its column families, and what RocksDB's Java face lacks: its failures as {@link StorageFailure}, and
- * a {@link Gate} before the native code. Thread-safe. Except for opening, callers hold the gate.
+ * a {@link NativeHandleGuard} before the native code. Thread-safe. Except for opening, callers hold the gate.
  */
 final class RocksColumns {
     private static final String ROWS = "rows";
@@ -58,7 +58,7 @@ final class RocksColumns {
 
     private final NativeResources natives = new NativeResources("the store");
 
-    private final Gate gate = new Gate("the store", natives::close);
+    private final NativeHandleGuard gate = new NativeHandleGuard("the store", natives::close);
     private final RocksDB db;
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
     private final WriteOptions writeOptions;

@@ -49,7 +49,7 @@ final class RocksInstall implements SegmentStore.Install {
     @Override
     public void finish(Position position) {
         check();
-        Position here = Succession.checkInstall(segment.segment(), segment.position(), position);
+        Position here = PositionValidator.checkInstall(segment.segment(), segment.position(), position);
         StoredPosition fresh = new StoredPosition(prefix & 0xffff, tally.verify(here));
         columns.enter();
         try {

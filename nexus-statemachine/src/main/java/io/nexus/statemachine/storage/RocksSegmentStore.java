@@ -155,7 +155,7 @@ final class RocksSegmentStore implements SegmentStore {
     @Override
     public Position commit(Position after, List<RowUpdate> updates) {
         Position now = position();
-        Succession.checkCommit(segment, now, after, updates);
+        PositionValidator.checkCommit(segment, now, after, updates);
         return write(new Tally(rule, now), updates, tally -> tally.label(after));
     }
 
@@ -163,8 +163,8 @@ final class RocksSegmentStore implements SegmentStore {
     public Position commitStep(Step step) {
         columns.enter();
         try {
-            List<RowUpdate> updates = Succession.updates(step.changes(), this::valuesOf);
-            Succession.checkCommit(segment, position(), step.after(), updates);
+            List<RowUpdate> updates = PositionValidator.updates(step.changes(), this::valuesOf);
+            PositionValidator.checkCommit(segment, position(), step.after(), updates);
             return write(new Tally(rule, position()), updates, tally -> tally.verify(step.after()));
         } finally {
             columns.leave();
@@ -173,10 +173,10 @@ final class RocksSegmentStore implements SegmentStore {
 
     @Override
     public void correct(Recount found, Position position, List<RowChange> changes) {
-        Position here = Succession.checkCorrection(segment, position(), found, position);
+        Position here = PositionValidator.checkCorrection(segment, position(), found, position);
         columns.enter();
         try {
-            List<RowUpdate> updates = Succession.updates(changes, this::valuesOf);
+            List<RowUpdate> updates = PositionValidator.updates(changes, this::valuesOf);
             write(Tally.of(rule, found), updates, tally -> tally.verify(here));
         } finally {
             columns.leave();
@@ -217,7 +217,7 @@ final class RocksSegmentStore implements SegmentStore {
 
     @Override
     public void advance(long term, long index, long clockMillis) {
-        Position next = Succession.advanced(segment, position(), term, index, clockMillis);
+        Position next = PositionValidator.advanced(segment, position(), term, index, clockMillis);
         columns.enter();
         try (RowBatch batch = new RowBatch(columns, prefix(), new Tally(rule, next))) {
             StoredPosition advanced = new StoredPosition(generation(), next);

@@ -22,7 +22,7 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
     private final ReadOptions bySubscriber;
     private final RocksView view;
     private final @Nullable StoredPosition stored;
-    private final Gate gate = new Gate("the snapshot", this::free);
+    private final NativeHandleGuard gate = new NativeHandleGuard("the snapshot", this::free);
 
     RocksSnapshot(RocksColumns columns, IndexRule rule, int segment) {
         columns.enter();

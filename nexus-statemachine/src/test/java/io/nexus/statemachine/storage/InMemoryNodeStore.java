@@ -246,7 +246,7 @@ public final class InMemoryNodeStore implements NodeStore {
         @Override
         public Position commit(Position after, List<RowUpdate> updates) {
             synchronized (lock) {
-                Succession.checkCommit(number, state.position, after, updates);
+                PositionValidator.checkCommit(number, state.position, after, updates);
                 return write(new Tally(rule, state.position), updates, tally -> tally.label(after));
             }
         }
@@ -254,8 +254,8 @@ public final class InMemoryNodeStore implements NodeStore {
         @Override
         public Position commitStep(Step step) {
             synchronized (lock) {
-                List<RowUpdate> updates = Succession.updates(step.changes(), this::valuesOf);
-                Succession.checkCommit(number, state.position, step.after(), updates);
+                List<RowUpdate> updates = PositionValidator.updates(step.changes(), this::valuesOf);
+                PositionValidator.checkCommit(number, state.position, step.after(), updates);
                 return write(new Tally(rule, state.position), updates, tally -> tally.verify(step.after()));
             }
         }
@@ -263,8 +263,8 @@ public final class InMemoryNodeStore implements NodeStore {
         @Override
         public void correct(Recount found, Position position, List<RowChange> changes) {
             synchronized (lock) {
-                Position here = Succession.checkCorrection(number, state.position, found, position);
-                List<RowUpdate> updates = Succession.updates(changes, this::valuesOf);
+                Position here = PositionValidator.checkCorrection(number, state.position, found, position);
+                List<RowUpdate> updates = PositionValidator.updates(changes, this::valuesOf);
                 write(Tally.of(rule, found), updates, tally -> tally.verify(here));
             }
         }
@@ -309,7 +309,7 @@ public final class InMemoryNodeStore implements NodeStore {
         public void advance(long term, long index, long clockMillis) {
             synchronized (lock) {
                 checkWritable();
-                state.position = Succession.advanced(number, state.position, term, index, clockMillis);
+                state.position = PositionValidator.advanced(number, state.position, term, index, clockMillis);
             }
         }
 
@@ -367,7 +367,7 @@ public final class InMemoryNodeStore implements NodeStore {
         public void finish(Position position) {
             synchronized (lock) {
                 check();
-                Position here = Succession.checkInstall(segment.number, segment.state.position, position);
+                Position here = PositionValidator.checkInstall(segment.number, segment.state.position, position);
                 fresh.position = tally.verify(here);
                 segment.state = fresh;
                 writes++;

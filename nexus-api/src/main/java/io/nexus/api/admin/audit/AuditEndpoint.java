@@ -7,7 +7,7 @@ import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
-import io.nexus.api.replication.ReadPace;
+import io.nexus.api.replication.ReadRateLimiter;
 import io.nexus.api.v1.AuditRequest;
 import io.nexus.api.v1.AuditResponse;
 import io.nexus.api.v1.AuditServiceGrpc;
@@ -138,7 +138,7 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
     private static Problem problem(RuntimeException failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof ReadPace.Interrupted || cause instanceof CancellationException
+        return cause instanceof ReadRateLimiter.Interrupted || cause instanceof CancellationException
                 ? Problem.of(Reason.NODE_STOPPING, "the audit was broken off: this node is stopping")
                 : Problems.of(cause);
     }

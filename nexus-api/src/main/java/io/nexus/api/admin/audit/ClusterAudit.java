@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.peer.Peers;
-import io.nexus.api.replication.ReadPace;
+import io.nexus.api.replication.ReadRateLimiter;
 import io.nexus.api.replication.source.FeedHub;
 import io.nexus.api.v1.AuditRequest;
 import io.nexus.api.v1.AuditResponse;
@@ -44,14 +44,14 @@ public final class ClusterAudit {
     private static final long AUDIT_MINUTES = 60;
 
     private final Ports ports;
-    private final OwnDigests digests;
+    private final LocalDigests digests;
 
     /** What audits work with. */
     public record Ports(Auditor auditor, NodeStore store, FeedHub hub, ClusterView cluster, Peers peers) {}
 
     public ClusterAudit(Ports ports) {
         this.ports = ports;
-        this.digests = new OwnDigests(
+        this.digests = new LocalDigests(
                 ports.cluster.selfId(),
                 this::streams,
                 segment -> ports.store.segment(segment).position(),
@@ -82,7 +82,7 @@ public final class ClusterAudit {
     /** Audits this node's copies one after the other. */
     void auditHere(Collection<Integer> segments, Consumer<SegmentAudit> each) {
         Context caller = Context.current();
-        ReadPace reading = new ReadPace(BYTES_PER_SECOND);
+        ReadRateLimiter reading = new ReadRateLimiter(BYTES_PER_SECOND);
         IntConsumer pace = bytes -> {
             reading.accept(bytes);
             if (caller.isCancelled()) {
@@ -92,7 +92,7 @@ public final class ClusterAudit {
         for (int segment : segments) {
             Audit audit = ports.auditor.audit(segment, pace);
             if (audit != null) {
-                each.accept(AuditWire.audit(ports.cluster.selfId(), segment, audit));
+                each.accept(AuditMapper.audit(ports.cluster.selfId(), segment, audit));
             }
         }
     }
@@ -156,7 +156,7 @@ public final class ClusterAudit {
                 reached.put(node.nodeId(), question -> ask(node, channel, question, run));
             }
         }
-        CopyComparisons comparisons = new CopyComparisons(reached, segments);
+        ReplicaComparisons comparisons = new ReplicaComparisons(reached, segments);
         comparisons.run();
         run.compared(comparisons);
     }

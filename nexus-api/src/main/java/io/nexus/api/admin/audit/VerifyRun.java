@@ -84,7 +84,7 @@ final class VerifyRun {
         return nodes.stream().filter(node -> finished.contains(node.nodeId())).toList();
     }
 
-    synchronized void compared(CopyComparisons all) {
+    synchronized void compared(ReplicaComparisons all) {
         comparisons.addAll(all.compared());
         all.open().forEach((segment, last) -> {
             Set<String> silent = last.getCopiesList().stream()

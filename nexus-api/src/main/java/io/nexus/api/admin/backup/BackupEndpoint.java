@@ -8,7 +8,7 @@ import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
-import io.nexus.api.replication.records.RecordSum;
+import io.nexus.api.replication.records.RecordChecksum;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.v1.BackupServiceGrpc;
 import io.nexus.api.v1.DescribeBackupRequest;
@@ -42,7 +42,7 @@ import java.util.function.IntPredicate;
 
 /**
  * {@code nexus.v1.BackupService}. At most {@value #READERS} segments are read at one time, each from a snapshot that is
- * held for {@value SlowReader#MINUTES_MAX} minutes at most: it keeps the store from tidying up.
+ * held for {@value BackupStreamWriter#MINUTES_MAX} minutes at most: it keeps the store from tidying up.
  */
 public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase implements AutoCloseable {
     private static final int READERS = 2;
@@ -119,7 +119,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                 try {
                     read.run();
                     out.onCompleted();
-                } catch (SlowReader.HungUp e) {
+                } catch (BackupStreamWriter.HungUp e) {
                     return; // nobody listens any more
                 } catch (RuntimeException e) {
                     out.onError(GrpcErrors.of(Problems.of(e)));
@@ -143,7 +143,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                                 segment)
                         .exception();
             }
-            SlowReader<SegmentRows> reader = new SlowReader<>(
+            BackupStreamWriter<SegmentRows> reader = new BackupStreamWriter<>(
                     out, rows -> SegmentRows.newBuilder().setRows(rows).build());
             snapshot.scan(new byte[0], (key, value) -> reader.add(new RowChange(key.clone(), value.clone())));
             reader.end(SegmentRows.newBuilder()
@@ -158,10 +158,10 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
         records.freshness().requireComplete();
         long age = records.freshness().stalenessMillis();
         try (RecordSnapshot snapshot = records.snapshot()) {
-            SlowReader<RecordRows> reader = new SlowReader<>(
+            BackupStreamWriter<RecordRows> reader = new BackupStreamWriter<>(
                     out, rows -> RecordRows.newBuilder().setRows(rows).build());
             Digest digest = Digest.ZERO;
-            RecordSum sum = new RecordSum();
+            RecordChecksum sum = new RecordChecksum();
             RecordSnapshot.Cursor cursor = snapshot.all();
             for (List<Revision> page = cursor.next(PAGE_BYTES); !page.isEmpty(); page = cursor.next(PAGE_BYTES)) {
                 for (Revision revision : page) {

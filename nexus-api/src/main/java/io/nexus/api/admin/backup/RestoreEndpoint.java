@@ -42,11 +42,11 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
     private static final int SECONDS_MAX = 20;
     private static final CountersRow NO_COUNTERS = new CountersRow(0, 0, 0, 0, 0);
 
-    private final Restoring pools;
-    private final RestoringCatalogue catalogue;
-    private final RestoringRecords records;
+    private final PoolRestorer pools;
+    private final CatalogueRestorer catalogue;
+    private final RecordRestorer records;
 
-    public RestoreEndpoint(Restoring pools, RestoringCatalogue catalogue, RestoringRecords records) {
+    public RestoreEndpoint(PoolRestorer pools, CatalogueRestorer catalogue, RecordRestorer records) {
         this.pools = pools;
         this.catalogue = catalogue;
         this.records = records;
@@ -57,7 +57,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
         answer(
                 observer,
                 () -> pools.pool(
-                        new Restoring.Backed(
+                        new PoolRestorer.Backed(
                                 request.getOrigin(),
                                 request.getBackup(),
                                 pool(request.getPool()),
@@ -68,9 +68,9 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                 request.getEnded()),
                         request.getMustBeNew()
                                 ? request.getRepeated()
-                                        ? Restoring.Demand.NEW_BUT_FOR_A_REPETITION
-                                        : Restoring.Demand.NEW
-                                : Restoring.Demand.NONE,
+                                        ? PoolRestorer.Demand.NEW_BUT_FOR_A_REPETITION
+                                        : PoolRestorer.Demand.NEW
+                                : PoolRestorer.Demand.NONE,
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         deadline()),
                 RestoreEndpoint::response);
@@ -84,7 +84,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
         return millis;
     }
 
-    private static RestorePoolResponse response(Restoring.Placed placed) {
+    private static RestorePoolResponse response(PoolRestorer.Placed placed) {
         Restoration restoration = placed.restoration();
         return RestorePoolResponse.newBuilder()
                 .setPool(ByteString.copyFrom(PoolEntryCodec.encode(placed.entry())))
@@ -106,7 +106,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                     row.getKey().toByteArray(), row.getValue().toByteArray()))
                             .toList();
                     return pools.rows(
-                            new Restoring.Share(request.getBackup(), pool(request.getFrom()), pool(request.getPool())),
+                            new PoolRestorer.Share(request.getBackup(), pool(request.getFrom()), pool(request.getPool())),
                             request.getFirst(),
                             rows,
                             stage(request.getThen()),
@@ -205,7 +205,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
         }
     }
 
-    private static List<RestoreConflict> conflicts(List<Restoring.Conflict> conflicts) {
+    private static List<RestoreConflict> conflicts(List<PoolRestorer.Conflict> conflicts) {
         return conflicts.stream()
                 .map(conflict -> RestoreConflict.newBuilder()
                         .setWhat(conflict.what())

@@ -49,7 +49,7 @@ final class EndedPools {
         }
         awaitCopies(segment, incarnation, patienceNanos);
         SegmentStore catalogue = store.segment(META);
-        int unheardOf = Inspection.unheardOf(catalogue); // before the pools: this copy may be behind a pool that is new
+        int unheardOf = LocalReplicaInspector.unheardOf(catalogue); // before the pools: this copy may be behind a pool that is new
         List<Command> news = new ArrayList<>();
         store.segment(segment).scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             PoolRow known = PoolRow.decode(value.clone());
@@ -96,7 +96,7 @@ final class EndedPools {
         long end = System.nanoTime() + patienceNanos;
         while (incarnations.number(segment) < incarnation
                 || !isThere(segment, incarnation)
-                || Unsettled.is(store, META)) {
+                || PendingOrphanStore.is(store, META)) {
             if (System.nanoTime() - end > 0) {
                 throw Problem.of(
                                 Reason.SEGMENT_RECOVERING,

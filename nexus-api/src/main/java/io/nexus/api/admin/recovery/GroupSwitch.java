@@ -5,7 +5,7 @@ import io.nexus.api.admin.recovery.replay.NodeLogs;
 import io.nexus.api.admin.recovery.replay.ScratchCopy;
 import io.nexus.api.admin.recovery.replay.StagedCopies;
 import io.nexus.api.raft.log.RaftLogFiles;
-import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.storage.SegmentStore;
@@ -24,13 +24,13 @@ final class GroupSwitch {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSwitch.class);
     private static final int META = 0;
 
-    private final RecoveryPorts ports;
+    private final RecoveryContext ports;
     private final NodeLogs logs;
     private final StagedCopies staged;
     /** For each segment, the incarnation for which {@link #cleanUp} last ran. */
     private final Map<Integer, Integer> cleaned = new HashMap<>();
 
-    GroupSwitch(RecoveryPorts ports) {
+    GroupSwitch(RecoveryContext ports) {
         this.ports = ports;
         this.logs = new NodeLogs(ports.raftDirectory(), ports.files());
         this.staged = new StagedCopies(ports.files());
@@ -88,7 +88,7 @@ final class GroupSwitch {
             return ScratchCopy.of(ports.files().newScratchDirectory(), rows, () -> null);
         }
         String clusterId = ports.layout().current().clusterId();
-        try (CopyRows own = CopyRows.open(ports.selfId(), rows.stream(), clusterId, ports.peers(), ports.store())) {
+        try (ReplicaRowCursor own = ReplicaRowCursor.open(ports.selfId(), rows.stream(), clusterId, ports.peers(), ports.store())) {
             return ScratchCopy.of(ports.files().newScratchDirectory(), rows, own::next);
         }
     }
@@ -99,7 +99,7 @@ final class GroupSwitch {
         return decided != null
                 && decided.parent().term() == log.lastTerm()
                 && decided.parent().index() >= log.lastIndex()
-                && Unsettled.kept(ports.files(), segment).contains(Unsettled.Rebuilt.as(decided));
+                && PendingOrphanStore.kept(ports.files(), segment).contains(PendingOrphanStore.Rebuilt.as(decided));
     }
 
     /** Runs while the segment has no writer, before the new group is created. */

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has what {@link LeftBehind} wrote down entered where it is free, and reports it: as soon as the rebuilt segment is settled
+ * Has what {@link OrphanRecorder} wrote down entered where it is free, and reports it: as soon as the rebuilt segment is settled
  * and serves, after a restart too. On a thread of its own, which blocks.
  */
 final class LateOrphans implements AutoCloseable {
@@ -33,13 +33,13 @@ final class LateOrphans implements AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int AT_ONCE = 200;
 
-    private final RecoveryPorts ports;
+    private final RecoveryContext ports;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "late-orphans"));
 
     private long notBefore = System.nanoTime();
 
-    LateOrphans(RecoveryPorts ports) {
+    LateOrphans(RecoveryContext ports) {
         this.ports = ports;
     }
 
@@ -77,23 +77,23 @@ final class LateOrphans implements AutoCloseable {
         return here != null
                 && (here.incarnation() > now.number()
                         || (here.incarnation() == now.number() && here.nonce() == now.nonce()))
-                && !Unsettled.is(ports.store(), now.segment())
+                && !PendingOrphanStore.is(ports.store(), now.segment())
                 && ports.groups().owner(now.segment()) != null;
     }
 
     private void settle(LatePages.Page page, Incarnation now) throws IOException {
-        Map<OrphanSearch.Found, CopyFound> orphans = page.read();
+        Map<OrphanSearch.Found, ReplicaReport> orphans = page.read();
         orphans.keySet().removeIf(found -> isThere(now.segment(), found)); // most were renewed since
         if (page.ofLog()) {
             // Up to the fork, an entry either is part of the segment's history or lost to a committed one.
             Branches branches = BranchesRow.of(ports.store().segment(now.segment()));
             Position left = Position.start(page.segment(), page.incarnation(), page.nonce());
             orphans.keySet()
-                    .removeIf(found -> LeftBehind.isKept(
+                    .removeIf(found -> OrphanRecorder.isKept(
                             AllocationRow.decode(found.orphan().row()), left, branches));
         }
         String name = "late-" + page.incarnation() + (page.ofLog() ? "-log-" : "-") + page.number();
-        CopyFound source = CopyFound.gone(ports.selfId(), name);
+        ReplicaReport source = ReplicaReport.gone(ports.selfId(), name);
         RecoveryReport report = new RecoveryReport(ports, now, source, List.of(), orphans);
         List<OrphanSearch.Found> all = List.copyOf(orphans.keySet());
         for (int from = 0; from < all.size(); from += AT_ONCE) {

@@ -60,13 +60,13 @@ final class LatePages {
             return now.number() > incarnation || (now.number() == incarnation && now.nonce() != nonce);
         }
 
-        Map<OrphanSearch.Found, CopyFound> read() throws IOException {
-            return Unsettled.read(Files.readString(file));
+        Map<OrphanSearch.Found, ReplicaReport> read() throws IOException {
+            return PendingOrphanStore.read(Files.readString(file));
         }
     }
 
     void add(OrphanSearch.Found found, String foundOn) {
-        lines.append(Unsettled.line(found, foundOn));
+        lines.append(PendingOrphanStore.line(found, foundOn));
         count++;
         if (count % LINES_IN_PAGE == 0) {
             write();

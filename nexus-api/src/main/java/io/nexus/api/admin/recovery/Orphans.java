@@ -3,7 +3,7 @@ package io.nexus.api.admin.recovery;
 import io.nexus.api.admin.recovery.replay.OrphanSearch;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.error.Problem;
-import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -29,10 +29,10 @@ final class Orphans {
 
     /** The nodes that answer. */
     interface Nodes {
-        CopyRows open(CopyFound copy, int segment) throws IOException;
+        ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException;
 
         /** Fetches what another node wrote down for the incarnation; true if everything is here now. */
-        boolean fetch(Unsettled.Rebuilt rebuilt);
+        boolean fetch(PendingOrphanStore.Rebuilt rebuilt);
     }
 
     /** @param acceptDataLoss goes on without what nobody has any more */
@@ -48,7 +48,7 @@ final class Orphans {
      */
     RebuildPlan checked(RebuildPlan plan) {
         try {
-            for (Unsettled.Rebuilt earlier : plan.unsettled()) {
+            for (PendingOrphanStore.Rebuilt earlier : plan.unsettled()) {
                 if (found(earlier) == null) {
                     return plan.losingAlso(MISSING);
                 }
@@ -60,24 +60,24 @@ final class Orphans {
     }
 
     /** Before the segment is rebuilt as planned. */
-    Map<OrphanSearch.Found, CopyFound> of(RebuildPlan plan) throws IOException, InterruptedException {
-        CopyFound source = Objects.requireNonNull(plan.source());
-        Map<OrphanSearch.Found, CopyFound> orphans = new LinkedHashMap<>();
-        for (CopyFound orphanage : plan.orphanages()) {
-            try (CopyRows theirs = nodes.open(orphanage, plan.segment());
-                    CopyRows ours = nodes.open(source, plan.segment())) {
+    Map<OrphanSearch.Found, ReplicaReport> of(RebuildPlan plan) throws IOException, InterruptedException {
+        ReplicaReport source = Objects.requireNonNull(plan.source());
+        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
+        for (ReplicaReport orphanage : plan.orphanages()) {
+            try (ReplicaRowCursor theirs = nodes.open(orphanage, plan.segment());
+                    ReplicaRowCursor ours = nodes.open(source, plan.segment())) {
                 OrphanSearch.in(theirs, ours, row -> ofHistory(row, orphanage, source))
                         .forEach(found -> orphans.put(found, orphanage));
             }
         }
-        for (Unsettled.Rebuilt earlier : plan.unsettled()) {
+        for (PendingOrphanStore.Rebuilt earlier : plan.unsettled()) {
             orphans.putAll(writtenDown(earlier)); // the copies that had it may have been put right
         }
         return orphans;
     }
 
     /** Of two histories under one number it cannot be told. */
-    private static boolean ofHistory(AllocationRow row, CopyFound orphanage, CopyFound source) {
+    private static boolean ofHistory(AllocationRow row, ReplicaReport orphanage, ReplicaReport source) {
         Position their = position(orphanage);
         Position our = position(source);
         boolean twoHistories = their.incarnation() == our.incarnation() && their.nonce() != our.nonce();
@@ -86,13 +86,13 @@ final class Orphans {
         return !twoHistories && !isLater && source.branches().valid(row.incarnation(), row.seq());
     }
 
-    private static Position position(CopyFound copy) {
+    private static Position position(ReplicaReport copy) {
         return Objects.requireNonNull(copy.position());
     }
 
     /** What was found before that incarnation began. Fails with {@link io.nexus.api.error.ProblemException}. */
-    Map<OrphanSearch.Found, CopyFound> writtenDown(Unsettled.Rebuilt rebuilt) throws IOException {
-        Map<OrphanSearch.Found, CopyFound> found = found(rebuilt);
+    Map<OrphanSearch.Found, ReplicaReport> writtenDown(PendingOrphanStore.Rebuilt rebuilt) throws IOException {
+        Map<OrphanSearch.Found, ReplicaReport> found = found(rebuilt);
         if (found == null && !acceptDataLoss) {
             throw Problem.field(
                             "accept_data_loss",
@@ -104,8 +104,8 @@ final class Orphans {
         return found == null ? Map.of() : found;
     }
 
-    private @Nullable Map<OrphanSearch.Found, CopyFound> found(Unsettled.Rebuilt rebuilt) throws IOException {
-        Map<OrphanSearch.Found, CopyFound> here = Unsettled.found(files, rebuilt);
-        return here == null && nodes.fetch(rebuilt) ? Unsettled.found(files, rebuilt) : here;
+    private @Nullable Map<OrphanSearch.Found, ReplicaReport> found(PendingOrphanStore.Rebuilt rebuilt) throws IOException {
+        Map<OrphanSearch.Found, ReplicaReport> here = PendingOrphanStore.found(files, rebuilt);
+        return here == null && nodes.fetch(rebuilt) ? PendingOrphanStore.found(files, rebuilt) : here;
     }
 }

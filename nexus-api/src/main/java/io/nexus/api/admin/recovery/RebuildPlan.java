@@ -37,12 +37,12 @@ record RebuildPlan(
         int segment,
         Verdict verdict,
         String reason,
-        @Nullable CopyFound source,
+        @Nullable ReplicaReport source,
         int number,
         List<String> members,
-        List<CopyFound> orphanages,
+        List<ReplicaReport> orphanages,
         List<String> losses,
-        List<CopyFound> copies,
+        List<ReplicaReport> copies,
         Map<String, Standing> standings,
         @Nullable Incarnation decided) {
     private static final int META = 0;
@@ -77,7 +77,7 @@ record RebuildPlan(
     static RebuildPlan of(
             int segment,
             List<String> seats,
-            List<CopyFound> copies,
+            List<ReplicaReport> copies,
             String wanted,
             int lastNumber,
             @Nullable Incarnation decided) {
@@ -85,19 +85,19 @@ record RebuildPlan(
         long alive = copies.stream()
                 .filter(copy -> seats.contains(copy.nodeId()) && copy.reachable() && copy.hosted() >= lastNumber)
                 .count();
-        if (copies.stream().anyMatch(CopyFound::ready) || (alive >= majority && canBegin(decided, copies))) {
+        if (copies.stream().anyMatch(ReplicaReport::ready) || (alive >= majority && canBegin(decided, copies))) {
             String reason = alive + " of " + seats.size() + " members are there";
             return without(segment, Verdict.HEALTHY, reason, copies, decided);
         }
-        CopyFound source = copies.stream()
-                .filter(CopyFound::usable)
+        ReplicaReport source = copies.stream()
+                .filter(ReplicaReport::usable)
                 .filter(copy -> wanted.isEmpty()
                         || copy.nodeId().equals(wanted)
                         || copy.name().equals(wanted))
-                .max(Comparator.comparingInt((CopyFound copy) -> at(copy).incarnation())
+                .max(Comparator.comparingInt((ReplicaReport copy) -> at(copy).incarnation())
                         .thenComparingLong(copy -> at(copy).seq())
                         .thenComparingLong(copy -> at(copy).index())
-                        .thenComparing(CopyFound::nodeId))
+                        .thenComparing(ReplicaReport::nodeId))
                 .orElse(null);
         if (source == null) {
             String reason = wanted.isEmpty()
@@ -105,13 +105,13 @@ record RebuildPlan(
                     : "node " + wanted + " does not answer or has no intact copy";
             return without(segment, Verdict.HOPELESS, reason, copies, decided);
         }
-        CopyFound ahead = aheadOf(source, copies);
+        ReplicaReport ahead = aheadOf(source, copies);
         if (ahead != null) {
             String reason = source.name() + " is behind " + ahead.name() + ", which is intact: go on from that one";
             return without(segment, Verdict.HOPELESS, reason, copies, decided);
         }
         Map<String, Standing> standings = standings(copies, source);
-        List<CopyFound> orphanages = copies.stream()
+        List<ReplicaReport> orphanages = copies.stream()
                 .filter(copy -> standings.get(copy.nodeId()) == Standing.OTHER_BRANCH)
                 .toList();
         return new RebuildPlan(
@@ -129,23 +129,23 @@ record RebuildPlan(
     }
 
     /** False if the copies that the segment was to go on from were lost too, before the new group began. */
-    private static boolean canBegin(@Nullable Incarnation decided, List<CopyFound> copies) {
+    private static boolean canBegin(@Nullable Incarnation decided, List<ReplicaReport> copies) {
         return decided == null || copies.stream().anyMatch(copy -> hasBegun(decided, copy) || begins(decided, copy));
     }
 
-    private static boolean hasBegun(Incarnation decided, CopyFound copy) {
+    private static boolean hasBegun(Incarnation decided, ReplicaReport copy) {
         return copy.position() != null && at(copy).incarnation() >= decided.number();
     }
 
     /** The same rows elsewhere are of no use to it: members pull from nobody who is of an older incarnation. */
-    private static boolean begins(Incarnation decided, CopyFound copy) {
+    private static boolean begins(Incarnation decided, ReplicaReport copy) {
         return copy.position() != null && decided.members().contains(copy.nodeId()) && decided.beginsAt(at(copy));
     }
 
     /** It would go on following that one until the new group begins. */
-    private static @Nullable CopyFound aheadOf(CopyFound source, List<CopyFound> copies) {
+    private static @Nullable ReplicaReport aheadOf(ReplicaReport source, List<ReplicaReport> copies) {
         return copies.stream()
-                .filter(CopyFound::usable)
+                .filter(ReplicaReport::usable)
                 .filter(copy -> at(copy).sameBranch(at(source))
                         && at(copy).seq() > at(source).seq())
                 .findFirst()
@@ -153,24 +153,24 @@ record RebuildPlan(
     }
 
     private static RebuildPlan without(
-            int segment, Verdict verdict, String reason, List<CopyFound> copies, @Nullable Incarnation decided) {
+            int segment, Verdict verdict, String reason, List<ReplicaReport> copies, @Nullable Incarnation decided) {
         Map<String, Standing> standings = new HashMap<>();
         copies.forEach(copy -> standings.put(copy.nodeId(), standing(copy, null)));
         return new RebuildPlan(
                 segment, verdict, reason, null, 0, List.of(), List.of(), List.of(), copies, standings, decided);
     }
 
-    private static Position at(CopyFound copy) {
+    private static Position at(ReplicaReport copy) {
         return Objects.requireNonNull(copy.position());
     }
 
-    private static Map<String, Standing> standings(List<CopyFound> copies, CopyFound source) {
+    private static Map<String, Standing> standings(List<ReplicaReport> copies, ReplicaReport source) {
         Map<String, Standing> standings = new HashMap<>();
         copies.forEach(copy -> standings.put(copy.nodeId(), standing(copy, source)));
         return standings;
     }
 
-    private static Standing standing(CopyFound copy, @Nullable CopyFound source) {
+    private static Standing standing(ReplicaReport copy, @Nullable ReplicaReport source) {
         if (!copy.reachable()) {
             return Standing.GONE;
         }
@@ -190,9 +190,9 @@ record RebuildPlan(
         return at(copy).seq() == at(source).seq() ? Standing.EQUAL : Standing.BEHIND;
     }
 
-    private static int next(List<CopyFound> copies, int lastNumber) {
+    private static int next(List<ReplicaReport> copies, int lastNumber) {
         int largest = lastNumber;
-        for (CopyFound copy : copies) {
+        for (ReplicaReport copy : copies) {
             Position position = copy.position();
             largest = Math.max(largest, Math.max(copy.hosted(), position == null ? 0 : position.incarnation()));
             for (LogSummary log : Objects.requireNonNullElse(copy.logs(), List.<LogSummary>of())) {
@@ -203,10 +203,10 @@ record RebuildPlan(
     }
 
     /** The source, then members that are there, then whoever else answers. */
-    private static List<String> members(int segment, List<String> seats, List<CopyFound> copies, CopyFound source) {
+    private static List<String> members(int segment, List<String> seats, List<ReplicaReport> copies, ReplicaReport source) {
         List<String> reachable = copies.stream()
-                .filter(CopyFound::reachable)
-                .map(CopyFound::nodeId)
+                .filter(ReplicaReport::reachable)
+                .map(ReplicaReport::nodeId)
                 .toList();
         int wanted = segment == META ? RingPlanner.metaVoters(reachable.size()) : seats.size();
         Set<String> members = new LinkedHashSet<>();
@@ -218,7 +218,7 @@ record RebuildPlan(
                 .toList();
     }
 
-    private static List<String> losses(List<String> seats, List<CopyFound> copies, CopyFound source, long alive) {
+    private static List<String> losses(List<String> seats, List<ReplicaReport> copies, ReplicaReport source, long alive) {
         List<String> losses = new ArrayList<>();
         long seq = at(source).seq();
         if (seats.size() - alive >= seats.size() / 2 + 1) {
@@ -232,7 +232,7 @@ record RebuildPlan(
         long heard = copies.stream()
                 .filter(copy -> copy.position() != null
                         && at(copy).incarnation() == at(source).incarnation())
-                .mapToLong(CopyFound::heard)
+                .mapToLong(ReplicaReport::heard)
                 .max()
                 .orElse(0);
         if (heard > seq + replayable) {
@@ -255,17 +255,17 @@ record RebuildPlan(
     }
 
     /** Earlier recoveries, if what they found on other copies is not on the one where the segment goes on. */
-    List<Unsettled.Rebuilt> unsettled() {
-        List<Unsettled.Rebuilt> earlier = new ArrayList<>();
+    List<PendingOrphanStore.Rebuilt> unsettled() {
+        List<PendingOrphanStore.Rebuilt> earlier = new ArrayList<>();
         copies.stream()
                 .filter(copy -> segment != META && (source == null ? copy.ready() : copy == source))
                 .forEach(copy -> {
                     // The decided recovery took over the findings of the rows from which it starts.
                     if (copy.unsettled() && (decided == null || !decided.beginsAt(at(copy)))) {
-                        earlier.add(Unsettled.Rebuilt.at(at(copy)));
+                        earlier.add(PendingOrphanStore.Rebuilt.at(at(copy)));
                     }
                     if (decided != null && decided.number() > at(copy).incarnation()) {
-                        earlier.add(Unsettled.Rebuilt.as(decided)); // lost again, with every copy that was of it
+                        earlier.add(PendingOrphanStore.Rebuilt.as(decided)); // lost again, with every copy that was of it
                     }
                 });
         if (source != null) {
@@ -284,7 +284,7 @@ record RebuildPlan(
 
     /** A survivor whose version cannot send its log, and would delete entries that no other survivor has; or null. */
     @Nullable
-    CopyFound outdatedSurvivor() {
+    ReplicaReport outdatedSurvivor() {
         if (source == null) {
             return null;
         }

@@ -33,7 +33,7 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
     private final SecureRandom random = new SecureRandom();
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0, 1, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> new Thread(task, "recovery"));
-    private volatile @Nullable RecoveryPorts ports;
+    private volatile @Nullable RecoveryContext ports;
 
     public RecoveryEndpoint(RecoveryFiles files) {
         this.files = files;
@@ -44,18 +44,18 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
     }
 
     /** The node is in a cluster. */
-    public void open(RecoveryPorts running) {
+    public void open(RecoveryContext running) {
         ports = running;
     }
 
     /** For the other nodes, to be served on the peer port. */
-    public static BindableService forPeers(RecoveryPorts ports) {
+    public static BindableService forPeers(RecoveryContext ports) {
         return new RecoveryPeerEndpoint(ports);
     }
 
     @Override
     public void recover(RecoverRequest request, StreamObserver<RecoverEvent> observer) {
-        RecoveryPorts running = ports;
+        RecoveryContext running = ports;
         if (observer instanceof ServerCallStreamObserver<RecoverEvent> server) {
             // What is said to a caller who hung up is dropped, not thrown.
             server.setOnCancelHandler(() -> {});
@@ -73,7 +73,7 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
         }
     }
 
-    private void run(RecoveryPorts running, RecoverRequest request, StreamObserver<RecoverEvent> observer) {
+    private void run(RecoveryContext running, RecoverRequest request, StreamObserver<RecoverEvent> observer) {
         try {
             new RecoveryRun(running, request, observer::onNext, random).run();
             observer.onCompleted();

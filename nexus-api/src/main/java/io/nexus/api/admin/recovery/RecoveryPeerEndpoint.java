@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.admin.recovery.replay.NodeLogs;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
-import io.nexus.api.cluster.Layout;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.raft.LogEntry;
 import io.nexus.api.v1.AgreeMetaReply;
 import io.nexus.api.v1.AgreeMetaRequest;
@@ -24,14 +24,14 @@ import java.io.IOException;
 
 /** Answers a node on which an operator asked for a recovery. Blocks on disk: served by the threads of the peer port. */
 final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerServiceImplBase {
-    private final Layout layout;
-    private final Inspection inspection;
+    private final TopologyTracker layout;
+    private final LocalReplicaInspector inspection;
     private final RecoveryFiles files;
     private final NodeLogs logs;
 
-    RecoveryPeerEndpoint(RecoveryPorts ports) {
+    RecoveryPeerEndpoint(RecoveryContext ports) {
         this.layout = ports.layout();
-        this.inspection = new Inspection(ports);
+        this.inspection = new LocalReplicaInspector(ports);
         this.files = ports.files();
         this.logs = new NodeLogs(ports.raftDirectory(), files);
     }
@@ -55,7 +55,7 @@ final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerSer
     @Override
     public void keepFound(FoundPage page, StreamObserver<KeepFoundReply> observer) {
         answer(page.getClusterId(), observer, () -> {
-            Unsettled.keep(files, page);
+            PendingOrphanStore.keep(files, page);
             return KeepFoundReply.getDefaultInstance();
         });
     }
@@ -65,9 +65,9 @@ final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerSer
         answer(
                 request.getClusterId(),
                 observer,
-                () -> Unsettled.page(
+                () -> PendingOrphanStore.page(
                         files,
-                        new Unsettled.Rebuilt(request.getSegment(), request.getIncarnation(), request.getNonce()),
+                        new PendingOrphanStore.Rebuilt(request.getSegment(), request.getIncarnation(), request.getNonce()),
                         request.getPage()));
     }
 

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 final class RecoveryReport {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final RecoveryPorts ports;
+    private final RecoveryContext ports;
     private final List<String> losses;
     private final Incarnation incarnation;
-    private final CopyFound source;
-    private final Map<OrphanSearch.Found, CopyFound> orphans;
+    private final ReplicaReport source;
+    private final Map<OrphanSearch.Found, ReplicaReport> orphans;
     private final List<RecoveredAddress> addresses = new ArrayList<>();
 
     private enum Fate {
@@ -50,11 +50,11 @@ final class RecoveryReport {
     }
 
     RecoveryReport(
-            RecoveryPorts ports,
+            RecoveryContext ports,
             Incarnation incarnation,
-            CopyFound source,
+            ReplicaReport source,
             List<String> losses,
-            Map<OrphanSearch.Found, CopyFound> orphans) {
+            Map<OrphanSearch.Found, ReplicaReport> orphans) {
         this.ports = ports;
         this.losses = losses;
         this.incarnation = incarnation;
@@ -68,8 +68,8 @@ final class RecoveryReport {
      * @param others hears of each page that is kept here
      */
     void begun(Consumer<FoundPage> others) {
-        for (FoundPage page : Unsettled.pages(incarnation, orphans)) {
-            Unsettled.keep(ports.files(), page);
+        for (FoundPage page : PendingOrphanStore.pages(incarnation, orphans)) {
+            PendingOrphanStore.keep(ports.files(), page);
             others.accept(page);
         }
     }
@@ -108,7 +108,7 @@ final class RecoveryReport {
     }
 
     private String name(OrphanSearch.Found each) {
-        CopyFound at = orphans.get(each);
+        ReplicaReport at = orphans.get(each);
         return at == null ? "" : at.name();
     }
 

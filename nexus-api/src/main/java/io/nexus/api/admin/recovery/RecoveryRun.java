@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For one thread, which blocks. Fails with {@link io.nexus.api.error.ProblemException}.
  */
-final class RecoveryRun implements RecoveryOrder.Steps {
+final class RecoveryRun implements RecoverySequencer.Steps {
     private static final int META = 0;
     private static final long DECIDE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(90);
@@ -49,7 +49,7 @@ final class RecoveryRun implements RecoveryOrder.Steps {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int ORPHANS_AT_ONCE = 200;
 
-    private final RecoveryPorts ports;
+    private final RecoveryContext ports;
     private final RecoverRequest request;
     private final Consumer<RecoverEvent> events;
     private final RandomGenerator random;
@@ -63,15 +63,15 @@ final class RecoveryRun implements RecoveryOrder.Steps {
     /** A rebuilt segment that gives out nothing new before it is settled what other copies held. */
     private record Begun(
             Incarnation incarnation,
-            CopyFound source,
+            ReplicaReport source,
             List<String> losses,
-            Map<OrphanSearch.Found, CopyFound> orphans) {
-        RecoveryReport report(RecoveryPorts ports) {
+            Map<OrphanSearch.Found, ReplicaReport> orphans) {
+        RecoveryReport report(RecoveryContext ports) {
             return new RecoveryReport(ports, incarnation, source, losses, orphans);
         }
     }
 
-    RecoveryRun(RecoveryPorts ports, RecoverRequest request, Consumer<RecoverEvent> events, RandomGenerator random) {
+    RecoveryRun(RecoveryContext ports, RecoverRequest request, Consumer<RecoverEvent> events, RandomGenerator random) {
         this.ports = ports;
         this.request = request;
         this.events = events;
@@ -114,9 +114,9 @@ final class RecoveryRun implements RecoveryOrder.Steps {
 
     private void recover(List<Integer> segments) throws InterruptedException {
         List<RebuildPlan> plans = plans(segments);
-        plans.forEach(plan -> events.accept(RecoveryEvents.survey(plan, survey, ports.layout())));
+        plans.forEach(plan -> events.accept(RecoveryMapper.survey(plan, survey, ports.layout())));
         if (request.getExecute()) {
-            new RecoveryOrder(request.getAcceptDataLoss(), this).run(plans);
+            new RecoverySequencer(request.getAcceptDataLoss(), this).run(plans);
         }
     }
 
@@ -133,7 +133,7 @@ final class RecoveryRun implements RecoveryOrder.Steps {
         Map<String, InspectReply> replies = survey.inspect(segments, false);
         List<RebuildPlan> plans = new ArrayList<>();
         for (int segment : segments) {
-            List<CopyFound> copies = survey.copies(segment, replies);
+            List<ReplicaReport> copies = survey.copies(segment, replies);
             RebuildPlan plan = plan(segment, copies, replies);
             if (plan.verdict() != RebuildPlan.Verdict.HEALTHY) {
                 plan = plan(segment, survey.withLogs(segment, copies), replies).replayedOn(ports.selfId());
@@ -143,7 +143,7 @@ final class RecoveryRun implements RecoveryOrder.Steps {
         return plans;
     }
 
-    private RebuildPlan plan(int segment, List<CopyFound> copies, Map<String, InspectReply> replies) {
+    private RebuildPlan plan(int segment, List<ReplicaReport> copies, Map<String, InspectReply> replies) {
         return RebuildPlan.of(
                 segment,
                 ports.layout().current().seats().get(segment),
@@ -157,9 +157,9 @@ final class RecoveryRun implements RecoveryOrder.Steps {
 
     @Override
     public void rebuild(RebuildPlan plan) throws IOException, InterruptedException {
-        CopyFound source = Objects.requireNonNull(plan.source());
+        ReplicaReport source = Objects.requireNonNull(plan.source());
         say(plan.segment(), "looking for allocations that only other copies have");
-        Map<OrphanSearch.Found, CopyFound> found = plan.segment() == META ? new HashMap<>() : orphans.of(plan);
+        Map<OrphanSearch.Found, ReplicaReport> found = plan.segment() == META ? new HashMap<>() : orphans.of(plan);
         Incarnation next =
                 plan.incarnation(random.nextLong(), ports.incarnations().number(META));
         TailPlan tailPlan = plan.tails();
@@ -189,7 +189,7 @@ final class RecoveryRun implements RecoveryOrder.Steps {
      * @return the incarnation to decide on; null if the old Raft group regained its quorum meanwhile
      */
     private @Nullable Incarnation replayTails(
-            RebuildPlan plan, Incarnation planned, Map<OrphanSearch.Found, CopyFound> found)
+            RebuildPlan plan, Incarnation planned, Map<OrphanSearch.Found, ReplicaReport> found)
             throws IOException, InterruptedException {
         int segment = plan.segment();
         TailPlan.Tail tail = plan.tails().replayed();
@@ -298,15 +298,15 @@ final class RecoveryRun implements RecoveryOrder.Steps {
             return group; // this node may hear of it later; of a segment it has, or that could not be told of its pools
         }
         Incarnation next = ports.incarnations().of(segment);
-        if (next == null || !Unsettled.is(ports.store(), segment)) {
+        if (next == null || !PendingOrphanStore.is(ports.store(), segment)) {
             return null;
         }
         if (group != null) {
             return group;
         }
-        Map<OrphanSearch.Found, CopyFound> found =
-                segment == META ? Map.of() : orphans.writtenDown(Unsettled.Rebuilt.as(next));
-        return new Begun(next, CopyFound.gone("", "before"), List.of(), found);
+        Map<OrphanSearch.Found, ReplicaReport> found =
+                segment == META ? Map.of() : orphans.writtenDown(PendingOrphanStore.Rebuilt.as(next));
+        return new Begun(next, ReplicaReport.gone("", "before"), List.of(), found);
     }
 
     private void adopt(Begun group, RecoveryReport report) throws InterruptedException {
@@ -369,7 +369,7 @@ final class RecoveryRun implements RecoveryOrder.Steps {
             if (tail != null && tail.log().lastPoolChange() >= tail.firstIndex()) {
                 try (ScratchCopy copy = tails.copySource(plan)) {
                     tails.replay(copy, tail);
-                    Inspection.addPools(copy.rows(), pools);
+                    LocalReplicaInspector.addPools(copy.rows(), pools);
                 }
             }
         }

@@ -9,7 +9,7 @@ import io.nexus.api.admin.recovery.replay.LogSummary;
 import io.nexus.api.admin.recovery.replay.NodeLogs;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.LogEntry;
-import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.api.v1.AgreeMetaReply;
 import io.nexus.api.v1.AgreeMetaRequest;
 import io.nexus.api.v1.DescribeLogsRequest;
@@ -45,13 +45,13 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     /** All pools of a full catalogue; other answers of peers are smaller by far. */
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
-    private final RecoveryPorts ports;
-    private final Inspection own;
+    private final RecoveryContext ports;
+    private final LocalReplicaInspector own;
     private final NodeLogs ownLogs;
 
-    Survey(RecoveryPorts ports) {
+    Survey(RecoveryContext ports) {
         this.ports = ports;
-        this.own = new Inspection(ports);
+        this.own = new LocalReplicaInspector(ports);
         this.ownLogs = new NodeLogs(ports.raftDirectory(), ports.files());
     }
 
@@ -122,15 +122,15 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     }
 
     @Override
-    public CopyRows open(CopyFound copy, int segment) throws IOException {
-        return CopyRows.open(
+    public ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException {
+        return ReplicaRowCursor.open(
                 copy.nodeId(), segment, ports.layout().current().clusterId(), ports.peers(), ports.store());
     }
 
     /** The copies with their logs. A node that answered the survey must answer this too, or its log would be dropped. */
-    List<CopyFound> withLogs(int segment, List<CopyFound> copies) {
-        List<CopyFound> described = new ArrayList<>();
-        for (CopyFound copy : copies) {
+    List<ReplicaReport> withLogs(int segment, List<ReplicaReport> copies) {
+        List<ReplicaReport> described = new ArrayList<>();
+        for (ReplicaReport copy : copies) {
             try {
                 List<LogSummary> logs = copy.reachable() ? logs(copy, segment) : null;
                 described.add(
@@ -151,7 +151,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     }
 
     /** Null if the node's version cannot send its logs. */
-    private @Nullable List<LogSummary> logs(CopyFound copy, int segment) throws IOException {
+    private @Nullable List<LogSummary> logs(ReplicaReport copy, int segment) throws IOException {
         if (copy.nodeId().equals(ports.selfId())) {
             return ownLogs.summaries(segment);
         }
@@ -174,7 +174,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     }
 
     @Override
-    public LogReader log(CopyFound copy, int segment, int incarnation) {
+    public LogReader log(ReplicaReport copy, int segment, int incarnation) {
         if (copy.nodeId().equals(ports.selfId())) {
             return ownLogs.reader(segment, incarnation);
         }
@@ -193,7 +193,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
         };
     }
 
-    private RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub logStub(CopyFound copy) throws IOException {
+    private RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub logStub(ReplicaReport copy) throws IOException {
         Channel channel = ports.peers().bulk(copy.nodeId());
         if (channel == null) {
             throw new IOException(copy.name() + " left the cluster");
@@ -204,11 +204,11 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     }
 
     @Override
-    public boolean fetch(Unsettled.Rebuilt rebuilt) {
+    public boolean fetch(PendingOrphanStore.Rebuilt rebuilt) {
         return others().anyMatch(node -> fetch(node, rebuilt));
     }
 
-    private boolean fetch(RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub node, Unsettled.Rebuilt rebuilt) {
+    private boolean fetch(RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub node, PendingOrphanStore.Rebuilt rebuilt) {
         int pages = 1;
         for (int number = 1; number <= pages; number++) {
             FoundPage page;
@@ -227,7 +227,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
             if (page.getPages() == 0) {
                 return false;
             }
-            Unsettled.keep(ports.files(), page);
+            PendingOrphanStore.keep(ports.files(), page);
             pages = page.getPages();
         }
         return true;
@@ -251,8 +251,8 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     }
 
     /** One for each node of the roster. */
-    List<CopyFound> copies(int segment, Map<String, InspectReply> replies) {
-        List<CopyFound> copies = new ArrayList<>();
+    List<ReplicaReport> copies(int segment, Map<String, InspectReply> replies) {
+        List<ReplicaReport> copies = new ArrayList<>();
         for (NodeEntry node : roster()) {
             InspectReply reply = replies.get(node.nodeId());
             InspectedCopy copy = reply == null
@@ -261,13 +261,13 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
                             .filter(each -> each.getSegment() == segment)
                             .findFirst()
                             .orElse(null);
-            copies.add(copy == null ? CopyFound.gone(node.nodeId(), node.name()) : found(node, copy));
+            copies.add(copy == null ? ReplicaReport.gone(node.nodeId(), node.name()) : found(node, copy));
         }
         return copies;
     }
 
-    private static CopyFound found(NodeEntry node, InspectedCopy copy) {
-        return new CopyFound(
+    private static ReplicaReport found(NodeEntry node, InspectedCopy copy) {
+        return new ReplicaReport(
                 node.nodeId(),
                 node.name(),
                 true,
@@ -284,7 +284,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
                 copy.getHeard(),
                 copy.getUnsettled(),
                 copy.getFindingsList().stream()
-                        .map(kept -> new Unsettled.Rebuilt(copy.getSegment(), kept.getIncarnation(), kept.getNonce()))
+                        .map(kept -> new PendingOrphanStore.Rebuilt(copy.getSegment(), kept.getIncarnation(), kept.getNonce()))
                         .toList(),
                 null);
     }

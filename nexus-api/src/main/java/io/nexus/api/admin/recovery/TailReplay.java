@@ -6,7 +6,7 @@ import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.admin.recovery.replay.ScratchCopy;
 import io.nexus.api.admin.recovery.replay.TailPlan;
 import io.nexus.api.admin.recovery.replay.TailPlan.Tail;
-import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -26,9 +26,9 @@ final class TailReplay {
 
     /** The rows and logs of the nodes that answer, this one included. */
     interface Survivors {
-        CopyRows open(CopyFound copy, int segment) throws IOException;
+        ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException;
 
-        LogReader log(CopyFound copy, int segment, int incarnation);
+        LogReader log(ReplicaReport copy, int segment, int incarnation);
     }
 
     TailReplay(RecoveryFiles files, Survivors survivors) {
@@ -38,12 +38,12 @@ final class TailReplay {
 
     /** The rows of the plan's source. The caller closes the copy. */
     ScratchCopy copySource(RebuildPlan plan) throws IOException, InterruptedException {
-        CopyFound source = Objects.requireNonNull(plan.source());
+        ReplicaReport source = Objects.requireNonNull(plan.source());
         Position base = Objects.requireNonNull(source.position());
         if (base.seq() == 0) {
             return ScratchCopy.of(files.newScratchDirectory(), base, () -> null);
         }
-        try (CopyRows rows = survivors.open(source, plan.segment())) {
+        try (ReplicaRowCursor rows = survivors.open(source, plan.segment())) {
             return ScratchCopy.of(files.newScratchDirectory(), base, rows::next);
         }
     }
@@ -64,9 +64,9 @@ final class TailReplay {
      *
      * @param recovered the rows from which the segment continues
      */
-    Map<OrphanSearch.Found, CopyFound> conflicts(RebuildPlan plan, RowReader recovered)
+    Map<OrphanSearch.Found, ReplicaReport> conflicts(RebuildPlan plan, RowReader recovered)
             throws IOException, InterruptedException {
-        Map<OrphanSearch.Found, CopyFound> orphans = new LinkedHashMap<>();
+        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
         for (Tail tail : plan.tails().conflicting()) {
             try (ScratchCopy copy = copySource(plan)) {
                 if (!replay(copy, tail, tail.firstIndex() - 1)) {

@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.address;
 
-import io.nexus.api.cluster.HeartbeatWire;
-import io.nexus.api.cluster.PlanWire;
-import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.api.cluster.HeartbeatTransport;
+import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.HeartbeatReply;
 import io.nexus.api.peer.v1.HeartbeatRequest;
@@ -22,16 +22,16 @@ import java.util.function.Consumer;
  *
  * <p>Thread-safe, never blocks. At most one announcement to each peer is in flight.
  */
-public final class AddressAnnouncer implements HeartbeatWire {
-    private final HeartbeatWire next;
+public final class AddressAnnouncer implements HeartbeatTransport {
+    private final HeartbeatTransport next;
     private final AddressClient client;
     private final Peers peers;
-    private final Consumer<IdentityRefused> stop;
+    private final Consumer<DataDirectoryException> stop;
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
     private final Set<String> dialingHere = ConcurrentHashMap.newKeySet();
 
     /** @param stop ends this process */
-    public AddressAnnouncer(HeartbeatWire next, AddressClient client, Peers peers, Consumer<IdentityRefused> stop) {
+    public AddressAnnouncer(HeartbeatTransport next, AddressClient client, Peers peers, Consumer<DataDirectoryException> stop) {
         this.next = next;
         this.client = client;
         this.peers = peers;
@@ -42,7 +42,7 @@ public final class AddressAnnouncer implements HeartbeatWire {
     public CompletableFuture<HeartbeatReply> send(String nodeId, HeartbeatRequest request) {
         return next.send(nodeId, request).thenApply(reply -> {
             if (reply.hasSender() && reply.getNodeId().equals(nodeId)) {
-                observe(nodeId, PlanWire.fromWire(reply.getSender()));
+                observe(nodeId, TopologyMapper.fromWire(reply.getSender()));
             }
             return reply;
         });
@@ -73,7 +73,7 @@ public final class AddressAnnouncer implements HeartbeatWire {
         var unused = client.announce(peer.peerAddr()).whenComplete((reply, failure) -> {
             inFlight.remove(peer.nodeId());
             if (failure == null && client.marks().forgot(reply.getTold())) {
-                stop.accept(IdentityRefused.supersededCopy(peer.name()));
+                stop.accept(DataDirectoryException.supersededCopy(peer.name()));
             }
         });
     }

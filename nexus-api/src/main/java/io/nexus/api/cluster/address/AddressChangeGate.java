@@ -1,7 +1,7 @@
 package io.nexus.api.cluster.address;
 
-import io.nexus.api.cluster.PlanWire;
-import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.v1.AnnounceReply;
@@ -73,7 +73,7 @@ public final class AddressChangeGate implements AutoCloseable {
         this.retryInterval = retryInterval;
     }
 
-    /** Completes when the node may start; fails with {@link IdentityRefused} if it must not, or if the disk fails. */
+    /** Completes when the node may start; fails with {@link DataDirectoryException} if it must not, or if the disk fails. */
     public CompletableFuture<Void> start() {
         thread.run(() -> step(this::discover));
         return passed;
@@ -110,12 +110,12 @@ public final class AddressChangeGate implements AutoCloseable {
     private Map<String, String> peersAmong(ClusterPlan plan, Map<String, HelloReply> replies) {
         Map<String, String> peers = new TreeMap<>();
         replies.forEach((address, reply) -> {
-            NodeEntry node = PlanWire.fromWire(reply.getNode());
+            NodeEntry node = TopologyMapper.fromWire(reply.getNode());
             if (node.equals(client.self())) {
                 return; // this process may listen at its old address too
             }
             if (node.nodeId().equals(client.self().nodeId())) {
-                throw new IdentityRefused("This node is already running at " + address + ", so this data directory is a"
+                throw new DataDirectoryException("This node is already running at " + address + ", so this data directory is a"
                         + " copy. To move the node, stop it, copy its data directory again and start only the copy. To"
                         + " add a node, run `nexus join` with an empty data directory.");
             }
@@ -125,7 +125,7 @@ public final class AddressChangeGate implements AutoCloseable {
         });
         for (HelloReply reply : replies.values()) {
             if (client.marks().forgot(reply.getTold())) {
-                throw IdentityRefused.supersededCopy(reply.getNode().getName());
+                throw DataDirectoryException.supersededCopy(reply.getNode().getName());
             }
         }
         return peers;
@@ -160,10 +160,10 @@ public final class AddressChangeGate implements AutoCloseable {
 
     private boolean isAccepted(AnnounceReply reply, String peerName) {
         if (client.marks().forgot(reply.getTold())) {
-            throw IdentityRefused.supersededCopy(peerName);
+            throw DataDirectoryException.supersededCopy(peerName);
         }
         if (reply.getConflict()) {
-            throw IdentityRefused.otherConfiguration(
+            throw DataDirectoryException.otherConfiguration(
                     "Node " + peerName + " refuses this node's new address: " + reply.getRefusal() + ".");
         }
         return reply.getRefusal().isEmpty();

@@ -3,7 +3,7 @@ package io.nexus.api.cluster.address;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
-import io.nexus.api.cluster.PlanWire;
+import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.peer.PeerDialer;
@@ -33,7 +33,7 @@ public record AddressClient(NodeIdentity identity, NodeEntry self, DiskMarks mar
     /** Asks which node listens at a peer address. */
     CompletableFuture<HelloReply> hello(String address) {
         HelloRequest request = HelloRequest.newBuilder()
-                .setFrom(PlanWire.toWire(self))
+                .setFrom(TopologyMapper.toWire(self))
                 .setClusterId(identity.requirePlan().clusterId())
                 .build();
         return call(
@@ -46,7 +46,7 @@ public record AddressClient(NodeIdentity identity, NodeEntry self, DiskMarks mar
     /** Announces this node's configured addresses to the node at a peer address. */
     CompletableFuture<AnnounceReply> announce(String address) {
         AnnounceRequest request = AnnounceRequest.newBuilder()
-                .setNode(PlanWire.toWire(self))
+                .setNode(TopologyMapper.toWire(self))
                 .addAllRuns(marks.runs())
                 .build();
         return call(

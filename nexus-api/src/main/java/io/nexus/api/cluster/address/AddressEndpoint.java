@@ -1,11 +1,11 @@
 package io.nexus.api.cluster.address;
 
 import io.grpc.stub.StreamObserver;
-import io.nexus.api.cluster.PlanWire;
+import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.common.PeerAddresses;
-import io.nexus.api.peer.WireFailure;
+import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.peer.v1.AddressServiceGrpc;
 import io.nexus.api.peer.v1.AnnounceReply;
 import io.nexus.api.peer.v1.AnnounceRequest;
@@ -46,7 +46,7 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
 
     @Override
     public void announce(AnnounceRequest request, StreamObserver<AnnounceReply> observer) {
-        CompletableFuture<Void> unused = decide(PlanWire.fromWire(request.getNode()), request.getRunsList())
+        CompletableFuture<Void> unused = decide(TopologyMapper.fromWire(request.getNode()), request.getRunsList())
                 .thenAccept(reply -> {
                     observer.onNext(reply);
                     observer.onCompleted();
@@ -54,7 +54,7 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
     }
 
     private CompletableFuture<AnnounceReply> decide(NodeEntry node, List<DiskMark> runs) {
-        ClusterPlan plan = identity.requirePlan(); // PeerGate admits no call while this node has no plan
+        ClusterPlan plan = identity.requirePlan(); // ClusterIdInterceptor admits no call while this node has no plan
         NodeEntry recorded = plan.node(node.nodeId()).orElse(null);
         if (recorded == null || node.nodeId().equals(identity.nodeId())) {
             return CompletableFuture.completedFuture(
@@ -71,10 +71,10 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
         }
         return client.hello(node.peerAddr()).handle((reply, failure) -> {
             if (failure != null) {
-                return refusal("it cannot reach " + node.peerAddr() + " (" + WireFailure.text(failure)
+                return refusal("it cannot reach " + node.peerAddr() + " (" + RpcFailureText.text(failure)
                         + "); check cluster.advertise_host and the firewall");
             }
-            return PlanWire.fromWire(reply.getNode()).equals(node)
+            return TopologyMapper.fromWire(reply.getNode()).equals(node)
                     ? acceptIfNewest(recorded, node, runs)
                     : refusal("it reaches another process at " + node.peerAddr());
         });

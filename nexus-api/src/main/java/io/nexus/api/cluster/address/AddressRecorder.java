@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.address;
 
-import io.nexus.api.cluster.Layout;
-import io.nexus.api.cluster.Seats;
-import io.nexus.api.peer.WireFailure;
+import io.nexus.api.cluster.TopologyTracker;
+import io.nexus.api.cluster.ReplicaAssignments;
+import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command.ChangeNodeAddresses;
 import io.nexus.statemachine.command.Outcome;
@@ -29,7 +29,7 @@ public final class AddressRecorder {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeEntry self;
-    private final Layout layout;
+    private final TopologyTracker layout;
     private final CommandRouter router;
     private final BooleanSupplier acceptedByPeers;
     private final LongSupplier nanos;
@@ -45,7 +45,7 @@ public final class AddressRecorder {
      * @param acceptedByPeers false while the peers dial another address, where a copy of this node may run
      */
     public AddressRecorder(
-            NodeEntry self, Layout layout, CommandRouter router, BooleanSupplier acceptedByPeers, LongSupplier nanos) {
+            NodeEntry self, TopologyTracker layout, CommandRouter router, BooleanSupplier acceptedByPeers, LongSupplier nanos) {
         this.self = self;
         this.layout = layout;
         this.router = router;
@@ -73,10 +73,10 @@ public final class AddressRecorder {
         }
         ChangeNodeAddresses command = new ChangeNodeAddresses(plan.version(), self);
         inFlight = router.submit(
-                        META, Seats.commandId(command.toString()), command, System.nanoTime() + SUBMIT_TIMEOUT_NANOS)
+                        META, ReplicaAssignments.commandId(command.toString()), command, System.nanoTime() + SUBMIT_TIMEOUT_NANOS)
                 .whenComplete((decided, failure) -> {
                     if (failure != null) {
-                        lastFailure = WireFailure.text(failure);
+                        lastFailure = RpcFailureText.text(failure);
                     } else {
                         lastFailure = decided.outcome() instanceof Outcome.Rejected rejected ? rejected.detail() : "";
                     }

@@ -3,7 +3,7 @@ package io.nexus.api.cluster.address;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.nexus.api.cluster.Layout;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.peer.PeerDialer;
 import io.nexus.api.peer.Peers;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerChannels implements Peers, AutoCloseable {
     private final String selfId;
-    private final Layout layout;
+    private final TopologyTracker layout;
     private final PeerDialer dialer;
     private volatile List<NodeEntry> others = List.of();
     private volatile Map<String, Pair> pairs = Map.of();
     private AnnouncedAddresses announced = new AnnouncedAddresses();
     private boolean closed;
 
-    public PeerChannels(String selfId, Layout layout) {
+    public PeerChannels(String selfId, TopologyTracker layout) {
         this.selfId = selfId;
         this.dialer = new PeerDialer(layout.current().clusterId(), selfId);
         this.layout = layout;

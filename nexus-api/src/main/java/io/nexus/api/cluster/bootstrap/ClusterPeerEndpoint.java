@@ -2,14 +2,14 @@ package io.nexus.api.cluster.bootstrap;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.nexus.api.cluster.PlanWire;
+import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.address.AddressAnnouncer;
-import io.nexus.api.cluster.heartbeat.HeartbeatAnswers;
-import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.heartbeat.HeartbeatResponder;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.identity.DiskMarks;
-import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.peer.Peers;
-import io.nexus.api.peer.WireFailure;
+import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.peer.v1.ClusterPeerServiceGrpc;
 import io.nexus.api.peer.v1.DiskMark;
 import io.nexus.api.peer.v1.FoundReply;
@@ -29,25 +29,25 @@ import org.jspecify.annotations.Nullable;
 
 /** What other nodes may ask. Never blocks the calling thread. */
 public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPeerServiceImplBase {
-    private final FoundingAnswers founding;
+    private final BootstrapResponder founding;
     private final DiskMarks marks;
-    private final CompletableFuture<IdentityRefused> outdated = new CompletableFuture<>();
+    private final CompletableFuture<DataDirectoryException> outdated = new CompletableFuture<>();
     private volatile @Nullable Running running;
 
-    ClusterPeerEndpoint(FoundingAnswers founding, DiskMarks marks) {
+    ClusterPeerEndpoint(BootstrapResponder founding, DiskMarks marks) {
         this.founding = founding;
         this.marks = marks;
     }
 
     /** What can be answered once this node runs in a cluster. */
-    public record Running(HeartbeatAnswers heartbeats, SeatHandover handover, PeerWatch watch, Peers peers) {
+    public record Running(HeartbeatResponder heartbeats, NodeReplacementHandler handover, FailureDetector watch, Peers peers) {
         /** Adds the addresses at which this node dials the sender, for the sender's {@link AddressAnnouncer}. */
         HeartbeatReply.Builder answer(HeartbeatRequest request) {
             HeartbeatReply.Builder reply = heartbeats.answer(request).toBuilder();
             if (!request.getProofOnly()) {
                 peers.others().stream()
                         .filter(peer -> peer.nodeId().equals(request.getFrom()))
-                        .forEach(peer -> reply.setSender(PlanWire.toWire(peer)));
+                        .forEach(peer -> reply.setSender(TopologyMapper.toWire(peer)));
             }
             return reply;
         }
@@ -66,7 +66,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
     }
 
     /** Completes when this node must stop, because somebody remembers more of its disk than is on it. */
-    CompletableFuture<IdentityRefused> outdated() {
+    CompletableFuture<DataDirectoryException> outdated() {
         return outdated;
     }
 
@@ -75,7 +75,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
         observer.onError(Status.FAILED_PRECONDITION
                 .withDescription("this node runs on an old copy of its disk")
                 .asRuntimeException());
-        outdated.complete(ImageCheck.refused(marks, lost, asker));
+        outdated.complete(DiskRollbackCheck.refused(marks, lost, asker));
     }
 
     /** The mark that this node's disk should know and does not. */
@@ -142,7 +142,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
         CompletableFuture<T> unused = future.whenComplete((reply, failure) -> {
             if (failure != null) {
                 observer.onError(Status.INTERNAL
-                        .withDescription(WireFailure.text(failure))
+                        .withDescription(RpcFailureText.text(failure))
                         .withCause(failure)
                         .asRuntimeException());
             } else {

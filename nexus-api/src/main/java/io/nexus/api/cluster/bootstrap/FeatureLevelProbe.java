@@ -4,7 +4,7 @@ import io.grpc.Channel;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.UnaryCall;
-import io.nexus.api.peer.WireFailure;
+import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.peer.v1.ClusterPeerServiceGrpc;
 import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.HelloRequest;
@@ -58,7 +58,7 @@ public final class FeatureLevelProbe {
         return reply.thenApply(hello -> hello.getNode().getNodeId().equals(node.nodeId())
                         ? new Report(node, hello.getSupportedFeatureLevel(), hello.getFeatureLevel(), "")
                         : unreachable(node, "another node answers at its address"))
-                .exceptionally(failure -> unreachable(node, WireFailure.text(failure)));
+                .exceptionally(failure -> unreachable(node, RpcFailureText.text(failure)));
     }
 
     private static Report unreachable(NodeEntry node, String why) {

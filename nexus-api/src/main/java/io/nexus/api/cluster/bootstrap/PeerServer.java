@@ -44,7 +44,7 @@ public final class PeerServer implements AutoCloseable {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(listen)
                 .executor(executor)
                 .callExecutor(new PromptOnLoop())
-                .intercept(new PeerGate(identity))
+                .intercept(new ClusterIdInterceptor(identity))
                 .permitKeepAliveTime(PING_MIN_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(2 * PING_MIN_SECONDS, TimeUnit.SECONDS)

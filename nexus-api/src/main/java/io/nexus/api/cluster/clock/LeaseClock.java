@@ -1,6 +1,6 @@
 package io.nexus.api.cluster.clock;
 
-import io.nexus.api.raft.Stamps;
+import io.nexus.api.raft.TimestampSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-public final class LeaseClock implements Stamps {
+public final class LeaseClock implements TimestampSource {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseClock.class);
 
     /** An older reading says little, because the peer's clock slews meanwhile. */

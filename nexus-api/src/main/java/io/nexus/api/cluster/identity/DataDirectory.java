@@ -61,10 +61,10 @@ public record DataDirectory(Path root) {
      * Locks the directory for this process, makes it if it is not there, and reads or draws the node's identity.
      * Blocks on disk.
      *
-     * @throws IdentityRefused if this process must not start on it
+     * @throws DataDirectoryException if this process must not start on it
      * @throws UncheckedIOException if the disk fails
      */
-    public NodeIdentity open(HardSettings configured, NodeAddresses addresses) {
+    public NodeIdentity open(ImmutableSettings configured, NodeAddresses addresses) {
         FileChannel lock = lock();
         try {
             IdentityFile file = new IdentityFile(root, IDENTITY);
@@ -89,7 +89,7 @@ public record DataDirectory(Path root) {
             FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (tryLock(channel) == null) {
                 channel.close();
-                throw new IdentityRefused("Another process runs on the data directory " + root
+                throw new DataDirectoryException("Another process runs on the data directory " + root
                         + ": stop it, or give this node a directory of its own.");
             }
             return channel;
@@ -109,17 +109,17 @@ public record DataDirectory(Path root) {
     private void refuseLeftovers() {
         for (Path directory : List.of(raft(), store(), records())) {
             if (hasContent(directory)) {
-                throw new IdentityRefused(identity() + " is missing but " + directory
+                throw new DataDirectoryException(identity() + " is missing but " + directory
                         + " is not empty: without its identity this node must not use what is there. Restore"
                         + " node.json, or empty the data directory and start again as a new node.");
             }
         }
     }
 
-    private void check(StoredIdentity stored, HardSettings configured, NodeAddresses addresses) {
+    private void check(StoredIdentity stored, ImmutableSettings configured, NodeAddresses addresses) {
         ClusterPlan plan = stored.plan();
         if (!stored.stage().inForce() && hasContent(raft())) {
-            throw new IdentityRefused(identity() + " says that this node runs no group yet, but " + raft()
+            throw new DataDirectoryException(identity() + " says that this node runs no group yet, but " + raft()
                     + " is not empty: the file is older than the directory. Restore the newest node.json, or empty"
                     + " the data directory and start again as a new node.");
         }
@@ -127,17 +127,17 @@ public record DataDirectory(Path root) {
             return;
         }
         if (plan.featureLevel() > FeatureLevel.HIGHEST) {
-            throw IdentityRefused.otherConfiguration(root + " is at feature level " + plan.featureLevel()
+            throw DataDirectoryException.otherConfiguration(root + " is at feature level " + plan.featureLevel()
                     + ", but this build supports only level " + FeatureLevel.HIGHEST
                     + ". A finalized upgrade cannot be rolled back: install the newer version again.");
         }
-        for (HardSettings.Difference difference : HardSettings.of(plan).differences(configured)) {
-            throw IdentityRefused.otherConfiguration(difference.key() + " is " + difference.mine() + " in " + identity()
+        for (ImmutableSettings.Difference difference : ImmutableSettings.of(plan).differences(configured)) {
+            throw DataDirectoryException.otherConfiguration(difference.key() + " is " + difference.mine() + " in " + identity()
                     + " but "
                     + difference.other() + " in the configuration: it cannot change in the life of a cluster. Put the"
                     + " old value back.");
         }
-        if (stored.stage() == Stage.FOUNDED) {
+        if (stored.stage() == BootstrapStage.FOUNDED) {
             refuseLoss(stored);
         }
         checkAddresses(stored, plan, addresses.entry(stored.nodeId()));
@@ -146,7 +146,7 @@ public record DataDirectory(Path root) {
     private void refuseLoss(StoredIdentity stored) {
         if (!hasContent(store()) || (!stored.groups().isEmpty() && !hasContent(raft()))) {
             Path missing = hasContent(store()) ? raft() : store();
-            throw new IdentityRefused(identity() + " belongs to a founded cluster but " + missing
+            throw new DataDirectoryException(identity() + " belongs to a founded cluster but " + missing
                     + " is missing or empty: this node lost what it promised to keep. Restore it, or empty the whole"
                     + " data directory: the node then takes its old seats as a new node.");
         }
@@ -159,22 +159,22 @@ public record DataDirectory(Path root) {
             return;
         }
         boolean canRecord = plan.featureLevel() >= FeatureLevel.LEVEL_1;
-        if (!recorded.hasSameInternalAddresses(configured) && (!canRecord || stored.stage() != Stage.FOUNDED)) {
+        if (!recorded.hasSameInternalAddresses(configured) && (!canRecord || stored.stage() != BootstrapStage.FOUNDED)) {
             String change = recorded.peerAddr().equals(configured.peerAddr())
                     ? describe("Raft address", recorded.raftAddr(), configured.raftAddr())
                     : describe("peer address", recorded.peerAddr(), configured.peerAddr());
-            String remedy = stored.stage() == Stage.FOUNDED
+            String remedy = stored.stage() == BootstrapStage.FOUNDED
                     ? " An address change needs feature level 1. Start the node at its old address, upgrade every node,"
                             + " run `nexus upgrade finalize`, then change the address."
                     : " The node has not finished joining its cluster. Start it at its old address until it is ready,"
                             + " then change the address.";
-            throw IdentityRefused.otherConfiguration(change + remedy + " If the old address is gone, run `nexus remove"
+            throw DataDirectoryException.otherConfiguration(change + remedy + " If the old address is gone, run `nexus remove"
                     + " --dead " + recorded.name() + "` on another node and `nexus join` here with an empty data"
                     + " directory; first read \"Changing a node's address\" in docs/OPERATIONS.md.");
         }
         if (canRecord) {
             AddressChangeValidator.conflict(plan, configured).ifPresent(conflict -> {
-                throw IdentityRefused.otherConfiguration(
+                throw DataDirectoryException.otherConfiguration(
                         "This node cannot take its configured name and addresses: " + conflict + ".");
             });
         }

@@ -30,7 +30,7 @@ public final class IdentityFile {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (JacksonException e) {
-            throw new IdentityRefused(
+            throw new DataDirectoryException(
                     path + " cannot be read: " + e.getOriginalMessage()
                             + ". Restore it from a backup, or empty the data"
                             + " directory and start again as a new node.",

@@ -33,7 +33,7 @@ public final class NodeIdentity implements AutoCloseable {
         return current.nodeId();
     }
 
-    public Stage stage() {
+    public BootstrapStage stage() {
         return current.stage();
     }
 
@@ -63,32 +63,32 @@ public final class NodeIdentity implements AutoCloseable {
 
     /** Binds this node to a plan for its life. The plan is not in force yet. */
     public synchronized void accept(ClusterPlan plan) {
-        Invariant.check(current.stage() == Stage.BLANK, "node %s accepts a second plan", nodeId());
-        write(current.with(Stage.ACCEPTED, plan));
+        Invariant.check(current.stage() == BootstrapStage.BLANK, "node %s accepts a second plan", nodeId());
+        write(current.with(BootstrapStage.ACCEPTED, plan));
     }
 
     /** All nodes of the accepted plan accepted it. */
     public synchronized void inForce() {
-        Invariant.check(current.stage() == Stage.ACCEPTED, "plan in force in stage %s", current.stage());
-        write(current.with(Stage.FORMING, requirePlan()));
+        Invariant.check(current.stage() == BootstrapStage.ACCEPTED, "plan in force in stage %s", current.stage());
+        write(current.with(BootstrapStage.FORMING, requirePlan()));
     }
 
     /** This node founds its cluster with others, and its groups do not exist yet. */
     public synchronized boolean forming() {
-        return current.stage() == Stage.FORMING;
+        return current.stage() == BootstrapStage.FORMING;
     }
 
     /** This node was given the seats of another one in a cluster that exists. */
     public synchronized void replace(ClusterPlan plan) {
-        Invariant.check(current.stage() == Stage.BLANK, "node %s joins a second cluster", nodeId());
-        write(current.with(Stage.REPLACING, plan));
+        Invariant.check(current.stage() == BootstrapStage.BLANK, "node %s joins a second cluster", nodeId());
+        write(current.with(BootstrapStage.REPLACING, plan));
     }
 
     /** The groups of this node exist. */
     public synchronized void founded() {
         Invariant.check(current.stage().inForce(), "founded in stage %s", current.stage());
-        if (current.stage() != Stage.FOUNDED) {
-            write(current.with(Stage.FOUNDED, requirePlan()));
+        if (current.stage() != BootstrapStage.FOUNDED) {
+            write(current.with(BootstrapStage.FOUNDED, requirePlan()));
         }
     }
 
@@ -99,7 +99,7 @@ public final class NodeIdentity implements AutoCloseable {
     public synchronized void keep(ClusterPlan plan) {
         ClusterPlan known = requirePlan();
         Invariant.check(known.clusterId().equals(plan.clusterId()), "plan of another cluster %s", plan.clusterId());
-        if (plan.version() > known.version() && current.stage() == Stage.FOUNDED) {
+        if (plan.version() > known.version() && current.stage() == BootstrapStage.FOUNDED) {
             write(current.with(current.stage(), plan));
         }
     }

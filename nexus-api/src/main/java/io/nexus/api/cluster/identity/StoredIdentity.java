@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record StoredIdentity(
         int format,
         String nodeId,
-        Stage stage,
+        BootstrapStage stage,
         List<Integer> groups,
         @Nullable ClusterPlan plan) {
     static final int FORMAT = 1;
@@ -26,16 +26,16 @@ public record StoredIdentity(
         if (format != FORMAT) {
             throw new IllegalArgumentException("format " + format + " is not " + FORMAT);
         }
-        if ((stage == Stage.BLANK) != (plan == null)) {
+        if ((stage == BootstrapStage.BLANK) != (plan == null)) {
             throw new IllegalArgumentException("a plan is there exactly if the stage is not BLANK");
         }
     }
 
     public static StoredIdentity blank(String nodeId) {
-        return new StoredIdentity(FORMAT, nodeId, Stage.BLANK, List.of(), null);
+        return new StoredIdentity(FORMAT, nodeId, BootstrapStage.BLANK, List.of(), null);
     }
 
-    public StoredIdentity with(Stage newStage, ClusterPlan newPlan) {
+    public StoredIdentity with(BootstrapStage newStage, ClusterPlan newPlan) {
         return new StoredIdentity(format, nodeId, newStage, groups, newPlan);
     }
 

@@ -4,7 +4,7 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.PeerReports;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -38,17 +38,17 @@ public final class Rebalancer implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Ports ports;
-    private final WantedSeats wanted;
-    private final Progress progress;
-    private final NextMove nextMove;
+    private final TargetPlacement wanted;
+    private final ProgressEvaluator progress;
+    private final MoveSelector nextMove;
     private final PlacementMetrics metrics;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread looking = new Thread(task, "nexus-placement");
         looking.setDaemon(true);
         return looking;
     });
-    private @Nullable Observer observer;
-    private volatile Degraded degraded = Degraded.NOTHING;
+    private @Nullable PlacementObserver observer;
+    private volatile Degradation degraded = Degradation.NOTHING;
     private volatile boolean waiting;
     private volatile long notBefore;
 
@@ -69,26 +69,26 @@ public final class Rebalancer implements AutoCloseable {
     public Rebalancer(Ports ports, PlacementSettings settings) {
         this.ports = ports;
         this.metrics = ports.metrics;
-        this.wanted = new WantedSeats(settings);
-        this.progress = new Progress(wanted);
-        this.nextMove = new NextMove(wanted);
+        this.wanted = new TargetPlacement(settings);
+        this.progress = new ProgressEvaluator(wanted);
+        this.nextMove = new MoveSelector(wanted);
         this.notBefore = System.nanoTime();
         metrics.moves(() -> ports.view.changes().moves().size());
         metrics.degraded(() -> degraded.segments().size());
     }
 
     public void start() {
-        observer = new Observer(
+        observer = new PlacementObserver(
                 ports.self,
                 ports.view,
                 ports.reports,
-                new ShutOut(wanted.settings().rebalanceDelay()));
+                new PlacementBackoff(wanted.settings().rebalanceDelay()));
         ScheduledFuture<?> unused =
                 thread.scheduleWithFixedDelay(this::guardedLook, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** What is wrong with the seats, as this node sees it. */
-    public Degraded degraded() {
+    public Degradation degraded() {
         return degraded;
     }
 
@@ -107,12 +107,12 @@ public final class Rebalancer implements AutoCloseable {
     }
 
     private void look() {
-        Observer looking = observer;
+        PlacementObserver looking = observer;
         if (looking == null) {
             return;
         }
-        Sight sight = looking.look();
-        degraded = Degraded.of(sight, wanted);
+        PlacementSnapshot sight = looking.look();
+        degraded = Degradation.of(sight, wanted);
         boolean leads = ports.self.groups().group(META).leaderReady();
         if (!leads
                 || waiting
@@ -128,9 +128,9 @@ public final class Rebalancer implements AutoCloseable {
     private void propose(ClusterChanges before, RosterCommand command) {
         waiting = true;
         LOG.atInfo().addKeyValue("what", command).log("placement goes on");
-        CompletableFuture<Decided> decision =
+        CompletableFuture<CommandResult> decision =
                 ports.router.submit(META, ports.ids.getAsLong(), command, System.nanoTime() + SUBMIT_NANOS);
-        CompletableFuture<Decided> unused = decision.whenComplete((decided, failure) -> {
+        CompletableFuture<CommandResult> unused = decision.whenComplete((decided, failure) -> {
             if (failure != null || decided.outcome() instanceof Outcome.Rejected) {
                 metrics.refused();
                 notBefore = System.nanoTime() + PAUSE_NANOS;

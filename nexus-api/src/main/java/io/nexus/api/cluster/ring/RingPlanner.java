@@ -85,9 +85,9 @@ public final class RingPlanner {
                 .mapToObj(segment -> ring.clockwiseFrom(new SegmentArcs(segmentCount).start(segment)))
                 .toList();
         int nodes = ring.nodes().size();
-        boolean[][] seated = CheapestSeats.choose(
+        boolean[][] seated = MinCostAssignment.choose(
                 memberCosts(walks), members, segmentCount * members / nodes, seatShare(segmentCount, members, nodes));
-        boolean[][] owners = CheapestSeats.choose(
+        boolean[][] owners = MinCostAssignment.choose(
                 ownerCosts(walks, seated), 1, segmentCount / nodes, ownerShare(segmentCount, nodes));
         List<List<String>> seats = new ArrayList<>();
         seats.add(metaSeats(ring, metaVoters(ring.nodes().size()), before(0)));
@@ -119,7 +119,7 @@ public final class RingPlanner {
                 boolean moves = !before.isEmpty() && !before.get(0).equals(node);
                 costs[row][column] = seated[row][column]
                         ? (moves ? MOVE : 0) + walks.get(row).indexOf(node)
-                        : CheapestSeats.FORBIDDEN;
+                        : MinCostAssignment.FORBIDDEN;
             }
         }
         return costs;

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** What waits for a segment's next batch, and whether anybody waits for it. Any thread adds, one at a time takes. */
 final class AttemptQueue {
-    private final Queue<Attempt> attempts = new ConcurrentLinkedQueue<>();
+    private final Queue<CommandAttempt> attempts = new ConcurrentLinkedQueue<>();
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicInteger callers = new AtomicInteger();
-    private final Waves waves;
+    private final BatchScheduler waves;
 
     /** @param waves hear of commands that have a caller */
-    AttemptQueue(Waves waves) {
+    AttemptQueue(BatchScheduler waves) {
         this.waves = waves;
     }
 
@@ -22,7 +22,7 @@ final class AttemptQueue {
      *
      * @return how many are ahead of it
      */
-    int announce(Attempt attempt) {
+    int announce(CommandAttempt attempt) {
         int ahead = size.getAndIncrement();
         if (attempt.hasCaller()) {
             callers.incrementAndGet();
@@ -31,11 +31,11 @@ final class AttemptQueue {
         return ahead;
     }
 
-    void add(Attempt announced) {
+    void add(CommandAttempt announced) {
         attempts.add(announced);
     }
 
-    void drop(Attempt announced) {
+    void drop(CommandAttempt announced) {
         size.decrementAndGet();
         if (announced.hasCaller()) {
             callers.decrementAndGet();
@@ -45,13 +45,13 @@ final class AttemptQueue {
 
     /** The next one, which stays. */
     @Nullable
-    Attempt peek() {
+    CommandAttempt peek() {
         return attempts.peek();
     }
 
     @Nullable
-    Attempt poll() {
-        Attempt next = attempts.poll();
+    CommandAttempt poll() {
+        CommandAttempt next = attempts.poll();
         if (next != null) {
             drop(next);
         }

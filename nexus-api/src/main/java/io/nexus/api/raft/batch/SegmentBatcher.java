@@ -1,11 +1,11 @@
 package io.nexus.api.raft.batch;
 
-import io.nexus.api.common.concurrent.SerialStep;
-import io.nexus.api.raft.Decided;
-import io.nexus.api.raft.GroupLog;
-import io.nexus.api.raft.GroupLog.Standing;
-import io.nexus.api.raft.Refusal;
-import io.nexus.api.raft.Stamps;
+import io.nexus.api.common.concurrent.CoalescingTask;
+import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.RaftGroupLog;
+import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.SubmitRefusal;
+import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.command.Batch;
@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Collects the commands of one segment into batches on its owner. Batching is natural: an idle segment proposes at
- * once, a busy one takes what has gathered until the next wave ({@link Waves}). A second
+ * once, a busy one takes what has gathered until the next wave ({@link BatchScheduler}). A second
  * batch leaves beside the first only if it is full: an entry costs the same whatever is in it.
  *
  * <p>Threads: {@link #offer} may be called by any; batches are formed on the proposer, by one thread at a time; answers
@@ -32,16 +32,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class SegmentBatcher {
     private final int segment;
-    private final GroupLog log;
+    private final RaftGroupLog log;
     private final Executor replies;
-    private final Stamps stamps;
+    private final TimestampSource stamps;
     private final Limits limits;
     private final ConsensusMetrics metrics;
 
     private final AttemptQueue queue;
 
-    private final SerialStep stepping;
-    private final Waves waves;
+    private final CoalescingTask stepping;
+    private final BatchScheduler waves;
     /** Also the segment's name in the waves: always the same object. */
     private final Runnable waking = this::wake;
     /** The next wave wakes us: until then more commands change nothing, unless they fill a batch. */
@@ -62,11 +62,11 @@ public final class SegmentBatcher {
 
     SegmentBatcher(
             int segment,
-            GroupLog log,
+            RaftGroupLog log,
             Executor proposer,
-            Waves waves,
+            BatchScheduler waves,
             Executor replies,
-            Stamps stamps,
+            TimestampSource stamps,
             Limits limits,
             ConsensusMetrics metrics) {
         this.segment = segment;
@@ -77,9 +77,9 @@ public final class SegmentBatcher {
         this.metrics = metrics;
         this.waves = waves;
         this.queue = new AttemptQueue(waves);
-        this.stepping = new SerialStep(proposer, this::step, () -> {
+        this.stepping = new CoalescingTask(proposer, this::step, () -> {
             closed = true;
-            refuseQueue(Refusal.of(SubmitFailure.CLOSED));
+            refuseQueue(SubmitRefusal.of(SubmitFailure.CLOSED));
         });
     }
 
@@ -122,10 +122,10 @@ public final class SegmentBatcher {
      * Takes the attempt, which is answered once; any thread, never blocks. What has no caller goes along with the next
      * command that has one, if there was one lately, or when somebody wakes this.
      */
-    public void offer(Attempt attempt) {
+    public void offer(CommandAttempt attempt) {
         Standing standing = closed ? Standing.CLOSED : log.standing();
         if (standing != Standing.READY) {
-            attempt.refused(Refusal.of(standing.failure(), log.leader()));
+            attempt.refused(SubmitRefusal.of(standing.failure(), log.leader()));
             return;
         }
         int ahead = queue.announce(attempt);
@@ -135,7 +135,7 @@ public final class SegmentBatcher {
         if (ahead >= limits.queueMax || tooLate(attempt, ahead, waitNanos)) {
             queue.drop(attempt);
             metrics.overloaded();
-            attempt.refused(Refusal.overloaded(retryAfterMillis(waitNanos)));
+            attempt.refused(SubmitRefusal.overloaded(retryAfterMillis(waitNanos)));
             return;
         }
         queue.add(attempt);
@@ -148,7 +148,7 @@ public final class SegmentBatcher {
     void expire(long nowNanos) {
         for (Flight flight : flights) {
             if (nowNanos - flight.proposedNanos > limits.answerTimeout.toNanos()) {
-                settle(flight, Refusal.of(SubmitFailure.UNKNOWN));
+                settle(flight, SubmitRefusal.of(SubmitFailure.UNKNOWN));
             }
         }
     }
@@ -176,11 +176,11 @@ public final class SegmentBatcher {
         while (!queue.isEmpty()) {
             Standing standing = closed ? Standing.CLOSED : log.standing();
             if (standing != Standing.READY) {
-                refuseQueue(Refusal.of(standing.failure(), log.leader()));
+                refuseQueue(SubmitRefusal.of(standing.failure(), log.leader()));
             } else if (isBusy()) {
                 return; // the answer wakes us
             } else if (flights.size() >= limits.unansweredMax) {
-                refuseQueue(Refusal.of(SubmitFailure.NOT_READY));
+                refuseQueue(SubmitRefusal.of(SubmitFailure.NOT_READY));
             } else {
                 boolean isFull = queue.size() >= limits.besideMin;
                 long wave = isFull ? 0 : waves.admits(waking);
@@ -202,17 +202,17 @@ public final class SegmentBatcher {
         if (stamp.isPresent()) {
             propose(takeBatch(), stamp.getAsLong(), wave);
         } else {
-            refuseQueue(Refusal.of(SubmitFailure.NOT_READY));
+            refuseQueue(SubmitRefusal.of(SubmitFailure.NOT_READY));
             waves.answered(wave, 0);
         }
     }
 
-    private List<Attempt> takeBatch() {
-        List<Attempt> batch = new ArrayList<>(Math.min(queue.size(), limits.batchCommandsMax));
-        List<Attempt> expired = new ArrayList<>();
+    private List<CommandAttempt> takeBatch() {
+        List<CommandAttempt> batch = new ArrayList<>(Math.min(queue.size(), limits.batchCommandsMax));
+        List<CommandAttempt> expired = new ArrayList<>();
         long now = System.nanoTime();
         int bytes = 0;
-        Attempt next = queue.peek();
+        CommandAttempt next = queue.peek();
         while (next != null && batch.size() < limits.batchCommandsMax) {
             int size = next.encoded().length;
             if (!batch.isEmpty() && bytes + size > limits.batchBytesMax) {
@@ -227,17 +227,17 @@ public final class SegmentBatcher {
             }
             next = queue.peek();
         }
-        refuse(expired, Refusal.of(SubmitFailure.EXPIRED));
+        refuse(expired, SubmitRefusal.of(SubmitFailure.EXPIRED));
         return batch;
     }
 
-    private static void withdraw(Attempt attempt, List<Attempt> to) {
+    private static void withdraw(CommandAttempt attempt, List<CommandAttempt> to) {
         if (attempt.withdraw()) {
             to.add(attempt);
         }
     }
 
-    private void propose(List<Attempt> attempts, long stampMillis, long wave) {
+    private void propose(List<CommandAttempt> attempts, long stampMillis, long wave) {
         if (attempts.isEmpty()) {
             waves.answered(wave, 0);
             return;
@@ -252,7 +252,7 @@ public final class SegmentBatcher {
     }
 
     /** The end of a batch for its commands: from the log or, if that comes first, from the timer. */
-    private void settle(Flight flight, Refusal refusal) {
+    private void settle(Flight flight, SubmitRefusal refusal) {
         if (!flight.settled.compareAndSet(false, true)) {
             return;
         }
@@ -280,20 +280,20 @@ public final class SegmentBatcher {
         metrics.stages(flight.attempts.get(0).sinceNanos(), flight.proposedNanos, result, now);
         replies.execute(() -> {
             for (int i = 0; i < flight.attempts.size(); i++) {
-                flight.attempts.get(i).decided(new Decided(result.outcomes().get(i), result.token()));
+                flight.attempts.get(i).decided(new CommandResult(result.outcomes().get(i), result.token()));
             }
         });
     }
 
-    private void refuseQueue(Refusal refusal) {
-        List<Attempt> attempts = new ArrayList<>();
-        for (Attempt next = queue.poll(); next != null; next = queue.poll()) {
+    private void refuseQueue(SubmitRefusal refusal) {
+        List<CommandAttempt> attempts = new ArrayList<>();
+        for (CommandAttempt next = queue.poll(); next != null; next = queue.poll()) {
             withdraw(next, attempts);
         }
         refuse(attempts, refusal);
     }
 
-    private void refuse(List<Attempt> attempts, Refusal refusal) {
+    private void refuse(List<CommandAttempt> attempts, SubmitRefusal refusal) {
         if (!attempts.isEmpty()) {
             replies.execute(() -> attempts.forEach(attempt -> attempt.refused(refusal)));
         }
@@ -304,7 +304,7 @@ public final class SegmentBatcher {
     }
 
     /** A command that cannot be proposed before its deadline would only lengthen the queue. */
-    private boolean tooLate(Attempt attempt, int ahead, long waitNanos) {
+    private boolean tooLate(CommandAttempt attempt, int ahead, long waitNanos) {
         return ahead >= limits.batchCommandsMax && waitNanos > attempt.deadlineNanos() - System.nanoTime();
     }
 
@@ -313,20 +313,20 @@ public final class SegmentBatcher {
     }
 
     /** A batch under way. */
-    private final class Flight implements GroupLog.AnswerSink {
-        private final List<Attempt> attempts;
+    private final class Flight implements RaftGroupLog.AnswerSink {
+        private final List<CommandAttempt> attempts;
         private final long proposedNanos = System.nanoTime();
         private final AtomicBoolean settled = new AtomicBoolean();
         private final long wave;
 
-        Flight(List<Attempt> attempts, long wave) {
+        Flight(List<CommandAttempt> attempts, long wave) {
             this.attempts = attempts;
             this.wave = wave;
         }
 
         int callers() {
             int callers = 0;
-            for (Attempt attempt : attempts) {
+            for (CommandAttempt attempt : attempts) {
                 callers += attempt.hasCaller() ? 1 : 0;
             }
             return callers;
@@ -339,7 +339,7 @@ public final class SegmentBatcher {
         }
 
         @Override
-        public void refused(Refusal refusal) {
+        public void refused(SubmitRefusal refusal) {
             flights.remove(this);
             settle(this, refusal);
         }

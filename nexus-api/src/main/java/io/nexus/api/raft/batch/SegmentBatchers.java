@@ -1,7 +1,7 @@
 package io.nexus.api.raft.batch;
 
-import io.nexus.api.raft.GroupLog;
-import io.nexus.api.raft.Stamps;
+import io.nexus.api.raft.RaftGroupLog;
+import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import java.util.Collection;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -28,25 +28,25 @@ public final class SegmentBatchers implements AutoCloseable {
     /** Each group has at most one task at the proposer, and a handful at the replies. */
     private static final int TASKS_MAX = 4_096;
 
-    private final Stamps stamps;
+    private final TimestampSource stamps;
     private final SegmentBatcher.Limits limits;
     private final ConsensusMetrics metrics;
     private final ConcurrentMap<Integer, SegmentBatcher> batchers = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor proposer =
             new ScheduledThreadPoolExecutor(THREADS, threads("segment-proposer-"));
     private final ThreadPoolExecutor replies = pool("segment-replies-");
-    private final BusyCores cores = new BusyCores();
-    private final Waves waves;
+    private final CpuPressureMonitor cores = new CpuPressureMonitor();
+    private final BatchScheduler waves;
 
-    public SegmentBatchers(Stamps stamps, SegmentBatcher.Limits limits, ConsensusMetrics metrics) {
+    public SegmentBatchers(TimestampSource stamps, SegmentBatcher.Limits limits, ConsensusMetrics metrics) {
         this.stamps = stamps;
         this.limits = limits;
         this.metrics = metrics;
         int turnsMax = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        this.waves = new Waves(this::later, System::nanoTime, limits.gatherMax(), cores::shortage, turnsMax);
+        this.waves = new BatchScheduler(this::later, System::nanoTime, limits.gatherMax(), cores::shortage, turnsMax);
     }
 
-    public void open(int segment, GroupLog log) {
+    public void open(int segment, RaftGroupLog log) {
         SegmentBatcher opened = new SegmentBatcher(segment, log, proposer, waves, replies, stamps, limits, metrics);
         SegmentBatcher replaced = batchers.put(segment, opened);
         if (replaced != null) {
@@ -84,7 +84,7 @@ public final class SegmentBatchers implements AutoCloseable {
         return waves.came();
     }
 
-    /** Of processor time, as {@link BusyCores} says. */
+    /** Of processor time, as {@link CpuPressureMonitor} says. */
     double shortage() {
         return cores.shortage();
     }

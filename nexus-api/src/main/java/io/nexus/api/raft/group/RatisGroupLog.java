@@ -1,8 +1,8 @@
 package io.nexus.api.raft.group;
 
-import io.nexus.api.raft.GroupLog;
+import io.nexus.api.raft.RaftGroupLog;
 import io.nexus.api.raft.HostedGroup;
-import io.nexus.api.raft.Refusal;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.command.Batch;
@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
  * Submits batches to a group inside this JVM, straight to its division: the server's own method would join on another
  * pool for each entry. A batch is called unknown whenever it may be in the log, whatever the error says.
  */
-public final class RatisGroupLog implements GroupLog {
+public final class RatisGroupLog implements RaftGroupLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroupLog.class);
 
     private final HostedGroup group;
-    private final RequestIds ids;
+    private final RatisRequestIds ids;
 
-    public RatisGroupLog(HostedGroup group, RequestIds ids) {
+    public RatisGroupLog(HostedGroup group, RatisRequestIds ids) {
         this.group = group;
         this.ids = ids;
     }
@@ -55,7 +55,7 @@ public final class RatisGroupLog implements GroupLog {
             message = new BatchMessage(batch, BatchCodec.encode(batch));
         } catch (RuntimeException e) {
             LOG.atError().addKeyValue("segment", group.segment()).setCause(e).log("batch cannot be encoded");
-            sink.refused(Refusal.of(SubmitFailure.CLOSED));
+            sink.refused(SubmitRefusal.of(SubmitFailure.CLOSED));
             return;
         }
         try {
@@ -89,34 +89,34 @@ public final class RatisGroupLog implements GroupLog {
             return;
         }
         if (message.perhapsInLog()) {
-            sink.refused(Refusal.of(SubmitFailure.UNKNOWN));
+            sink.refused(SubmitRefusal.of(SubmitFailure.UNKNOWN));
             return;
         }
         sink.refused(definite(reply != null ? reply.getException() : unwrapped(failure)));
     }
 
     /** The batch certainly is not in the log. */
-    private Refusal definite(@Nullable Throwable failure) {
+    private SubmitRefusal definite(@Nullable Throwable failure) {
         if (failure instanceof NotLeaderException notLeader) {
             String hint = notLeader.getSuggestedLeader() == null
                     ? null
                     : notLeader.getSuggestedLeader().getId().toString();
-            return Refusal.of(SubmitFailure.NOT_LEADER, hint);
+            return SubmitRefusal.of(SubmitFailure.NOT_LEADER, hint);
         }
         if (failure instanceof LeaderNotReadyException || failure instanceof LeaderSteppingDownException) {
-            return Refusal.of(SubmitFailure.NOT_READY);
+            return SubmitRefusal.of(SubmitFailure.NOT_READY);
         }
         if (failure instanceof ResourceUnavailableException) {
-            return Refusal.overloaded(100);
+            return SubmitRefusal.overloaded(100);
         }
         if (failure instanceof StateMachineException) {
             LOG.atWarn()
                     .addKeyValue("segment", group.segment())
                     .setCause(failure)
                     .log("the group refuses a batch");
-            return Refusal.of(SubmitFailure.NOT_READY);
+            return SubmitRefusal.of(SubmitFailure.NOT_READY);
         }
-        return Refusal.of(SubmitFailure.CLOSED);
+        return SubmitRefusal.of(SubmitFailure.CLOSED);
     }
 
     private static @Nullable Throwable unwrapped(@Nullable Throwable failure) {

@@ -1,18 +1,18 @@
 package io.nexus.api.raft.group;
 
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.GroupControl;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupControl;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.HostedGroup;
-import io.nexus.api.raft.OwnerHints;
+import io.nexus.api.raft.LeaderHints;
 import io.nexus.api.raft.RaftSetup;
-import io.nexus.api.raft.group.GroupMachines.Machine;
-import io.nexus.api.raft.log.GroupDirectory;
+import io.nexus.api.raft.group.StateMachineFactory.Machine;
+import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.api.raft.transport.RaftPort;
 import io.nexus.api.raft.transport.RaftTransport;
 import io.nexus.api.raft.workaround.RaftAddressResolver;
 import io.nexus.api.raft.workaround.RaftLogRepair;
-import io.nexus.api.raft.workaround.ServerClose;
+import io.nexus.api.raft.workaround.RatisServerCloser;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.GroupHooks;
 import io.nexus.statemachine.ratis.GroupIds;
@@ -49,15 +49,15 @@ import org.slf4j.LoggerFactory;
  * of their own; their futures complete there, or on Ratis' threads. Failure: futures fail with what Ratis said; a
  * change may have happened all the same, and may be asked for again: each of them does nothing where it is done already.
  */
-public final class RatisGroups implements GroupView, GroupControl, AutoCloseable {
+public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroups.class);
 
     private final RaftSetup setup;
-    private final GroupDirectory directory;
-    private final GroupMachines machines;
+    private final RaftGroupDirectory directory;
+    private final StateMachineFactory machines;
     private final GroupHooks hooks;
-    private final OwnerHints hints;
-    private final RequestIds ids = new RequestIds();
+    private final LeaderHints hints;
+    private final RatisRequestIds ids = new RatisRequestIds();
     private final Map<Integer, Created> created = new ConcurrentHashMap<>();
     private final Map<Integer, String> stopped = new ConcurrentHashMap<>();
     private final Map<Integer, HostedGroup> hosted = new ConcurrentSkipListMap<>();
@@ -66,7 +66,7 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
     private final Consumer<HostedGroup> opened;
     private final Consumer<HostedGroup> gone;
     private volatile @Nullable RaftServer server;
-    private volatile @Nullable GroupChanges changes;
+    private volatile @Nullable GroupAdmin changes;
     private volatile boolean closing;
     private volatile Set<Integer> missing = Set.of();
 
@@ -79,9 +79,9 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
      */
     public RatisGroups(
             RaftSetup setup,
-            GroupMachines machines,
+            StateMachineFactory machines,
             GroupHooks hooks,
-            OwnerHints hints,
+            LeaderHints hints,
             Peers peers,
             Consumer<HostedGroup> opened,
             Consumer<HostedGroup> gone,
@@ -89,7 +89,7 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
         this.setup = setup;
         this.transport = new RaftTransport(setup.nodeId(), this::synced, ended);
         this.addresses = new RaftAddressResolver(peers);
-        this.directory = new GroupDirectory(setup.directory(), setup.clusterId());
+        this.directory = new RaftGroupDirectory(setup.directory(), setup.clusterId());
         this.machines = machines;
         this.hooks = hooks;
         this.hints = hints;
@@ -118,7 +118,7 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
                 .setParameters(parameters)
                 .build();
         server = starting;
-        changes = new GroupChanges(starting, directory, this::id, ids);
+        changes = new GroupAdmin(starting, directory, this::id, ids);
         addresses.install(starting);
         starting.start();
         for (RaftGroupId id : starting.getGroupIds()) {
@@ -146,7 +146,7 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
     @Override
     public @Nullable String owner(int segment) {
         HostedGroup group = hosted.get(segment);
-        OwnerHints.Hint hint = hints.hint(segment);
+        LeaderHints.Hint hint = hints.hint(segment);
         if (group == null || group.stoppedBecause() != null) {
             return hint == null ? null : hint.nodeId();
         }
@@ -256,7 +256,7 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
 
     @Override
     public CompletableFuture<Void> transferLeadership(int segment, String nodeId) {
-        return changes().transfer(segment, nodeId, GroupChanges.TRANSFER_MILLIS);
+        return changes().transfer(segment, nodeId, GroupAdmin.TRANSFER_MILLIS);
     }
 
     public void learnOwner(int segment, long term, String nodeId) {
@@ -267,7 +267,7 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
         return changes().snapshot(segment);
     }
 
-    public RequestIds ids() {
+    public RatisRequestIds ids() {
         return ids;
     }
 
@@ -276,14 +276,14 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
     public void close() throws IOException {
         closing = true;
         addresses.close();
-        GroupChanges current = changes;
+        GroupAdmin current = changes;
         if (current != null) {
             current.close();
         }
         created.values().parallelStream().forEach(each -> each.machine.prepareClose());
         RaftServer running = server;
         if (running != null) {
-            ServerClose.close(running);
+            RatisServerCloser.close(running);
         }
         transport.close();
     }
@@ -353,8 +353,8 @@ public final class RatisGroups implements GroupView, GroupControl, AutoCloseable
         return current;
     }
 
-    private GroupChanges changes() {
-        GroupChanges current = changes;
+    private GroupAdmin changes() {
+        GroupAdmin current = changes;
         if (current == null) {
             throw new IllegalStateException("not started");
         }

@@ -1,6 +1,6 @@
 package io.nexus.api.raft.group;
 
-import io.nexus.api.raft.transport.RaftWire;
+import io.nexus.api.raft.transport.RaftRpcType;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +113,7 @@ public final class RatisSettings {
         RaftProperties properties = new RaftProperties();
         ALL.forEach(setting -> properties.set(setting.key(), setting.value()));
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
-        properties.set("raft.rpc.type", RaftWire.class.getName());
+        properties.set("raft.rpc.type", RaftRpcType.class.getName());
         properties.set("raft.grpc.server.host", host);
         properties.set("raft.grpc.server.port", Integer.toString(port));
         overrides.forEach(properties::set);

@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Timer;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.HostedGroup;
-import io.nexus.api.raft.Stamps;
+import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.batch.SegmentBatcher;
 import io.nexus.statemachine.ratis.BatchMessage;
 import java.util.Collection;
@@ -79,7 +79,7 @@ public final class ConsensusMetrics {
         meters.gauge(IN_FLIGHT, batcher::inFlight, "segment", label);
     }
 
-    public void watchDedupWindows(Supplier<Collection<HostedGroup>> hosted, Stamps stamps) {
+    public void watchDedupWindows(Supplier<Collection<HostedGroup>> hosted, TimestampSource stamps) {
         meters.family(
                 DEDUP_WINDOW,
                 samples -> stamps.millis()

@@ -38,17 +38,17 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
 
     @Override
     public StreamObserver<ForwardFrame> forward(StreamObserver<ForwardReply> replies) {
-        ForwardReplies out =
-                new ForwardReplies((ServerCallStreamObserver<ForwardReply>) replies, worker, UNANSWERED_MAX);
+        ForwardReplyWriter out =
+                new ForwardReplyWriter((ServerCallStreamObserver<ForwardReply>) replies, worker, UNANSWERED_MAX);
         return new Frames(out);
     }
 
     /** One sender's stream. */
     private final class Frames implements StreamObserver<ForwardFrame> {
-        private final ForwardReplies replies;
+        private final ForwardReplyWriter replies;
         private boolean introduced;
 
-        Frames(ForwardReplies replies) {
+        Frames(ForwardReplyWriter replies) {
             this.replies = replies;
         }
 

@@ -1,10 +1,10 @@
 package io.nexus.api.raft.routing;
 
 import io.grpc.Channel;
-import io.nexus.api.common.concurrent.SerialStep;
-import io.nexus.api.raft.Refusal;
+import io.nexus.api.common.concurrent.CoalescingTask;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
-import io.nexus.api.raft.batch.Attempt;
+import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,15 +37,15 @@ final class ForwardLink {
     private final ForwardLinks.Limits limits;
     private final ConsensusMetrics metrics;
 
-    private final Queue<Attempt> queue = new ConcurrentLinkedQueue<>();
+    private final Queue<CommandAttempt> queue = new ConcurrentLinkedQueue<>();
     /** Queued or unanswered. */
     private final AtomicInteger load = new AtomicInteger();
 
-    private final SerialStep stepping;
+    private final CoalescingTask stepping;
     private volatile boolean closed;
 
     // of the worker
-    private @Nullable ForwardExchange exchange;
+    private @Nullable ForwardStream exchange;
     private long openAgainNanos = System.nanoTime();
     private int failures;
 
@@ -65,18 +65,18 @@ final class ForwardLink {
         this.worker = worker;
         this.limits = limits;
         this.metrics = metrics;
-        this.stepping = new SerialStep(worker, this::step, this::ended);
+        this.stepping = new CoalescingTask(worker, this::step, this::ended);
     }
 
     int load() {
         return load.get();
     }
 
-    void send(Attempt attempt) {
+    void send(CommandAttempt attempt) {
         if (load.incrementAndGet() > limits.loadMax()) {
             load.decrementAndGet();
             metrics.overloaded();
-            attempt.refused(Refusal.overloaded(100));
+            attempt.refused(SubmitRefusal.overloaded(100));
             return;
         }
         queue.add(attempt);
@@ -118,13 +118,13 @@ final class ForwardLink {
         if (queue.isEmpty()) {
             return;
         }
-        ForwardExchange open = closed ? null : opened();
+        ForwardStream open = closed ? null : opened();
         if (open == null) {
             refuseQueue();
             return;
         }
         while (open.isReady() && !queue.isEmpty()) {
-            List<Attempt> frame = takeFrame();
+            List<CommandAttempt> frame = takeFrame();
             if (!frame.isEmpty()) {
                 open.send(frame);
                 metrics.forwarded(nodeId, frame.size());
@@ -132,7 +132,7 @@ final class ForwardLink {
         }
     }
 
-    private @Nullable ForwardExchange opened() {
+    private @Nullable ForwardStream opened() {
         if (exchange != null) {
             return exchange;
         }
@@ -140,15 +140,15 @@ final class ForwardLink {
         if (to == null || System.nanoTime() - openAgainNanos < 0) {
             return null;
         }
-        exchange = ForwardExchange.open(to, sender, new ExchangeEvents());
+        exchange = ForwardStream.open(to, sender, new ExchangeEvents());
         return exchange;
     }
 
-    private List<Attempt> takeFrame() {
-        List<Attempt> frame = new ArrayList<>();
+    private List<CommandAttempt> takeFrame() {
+        List<CommandAttempt> frame = new ArrayList<>();
         long now = System.nanoTime();
         int bytes = 0;
-        Attempt next = queue.peek();
+        CommandAttempt next = queue.peek();
         while (next != null && frame.size() < limits.frameCommandsMax()) {
             int size = next.encoded().length;
             if (!frame.isEmpty() && bytes + size > limits.frameBytesMax()) {
@@ -159,7 +159,7 @@ final class ForwardLink {
             if (late ? next.withdraw() : next.take()) {
                 if (late) {
                     load.decrementAndGet();
-                    next.refused(Refusal.of(SubmitFailure.EXPIRED));
+                    next.refused(SubmitRefusal.of(SubmitFailure.EXPIRED));
                 } else {
                     frame.add(next);
                     bytes += size;
@@ -173,16 +173,16 @@ final class ForwardLink {
     }
 
     private void refuseQueue() {
-        for (Attempt next = queue.poll(); next != null; next = queue.poll()) {
+        for (CommandAttempt next = queue.poll(); next != null; next = queue.poll()) {
             load.decrementAndGet();
             if (next.withdraw()) {
-                next.refused(Refusal.of(SubmitFailure.CLOSED));
+                next.refused(SubmitRefusal.of(SubmitFailure.CLOSED));
             }
         }
     }
 
     private void breakIfStuck(long nowNanos) {
-        ForwardExchange open = exchange;
+        ForwardStream open = exchange;
         if (open == null) {
             return;
         }
@@ -194,7 +194,7 @@ final class ForwardLink {
         }
     }
 
-    private void broke(ForwardExchange broken, String why) {
+    private void broke(ForwardStream broken, String why) {
         if (exchange == broken) {
             exchange = null;
             failures = broken.wasAnswered() ? 0 : Math.min(failures + 1, 10);
@@ -210,7 +210,7 @@ final class ForwardLink {
     }
 
     /** Comes on gRPC's threads. */
-    private final class ExchangeEvents implements ForwardExchange.Events {
+    private final class ExchangeEvents implements ForwardStream.Events {
         @Override
         public void ready() {
             stepping.wake();
@@ -222,7 +222,7 @@ final class ForwardLink {
         }
 
         @Override
-        public void broke(ForwardExchange exchange, String why) {
+        public void broke(ForwardStream exchange, String why) {
             onWorker(() -> {
                 exchange.giveUp();
                 ForwardLink.this.broke(exchange, why);

@@ -1,9 +1,9 @@
 package io.nexus.api.raft.routing;
 
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.Refusal;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
-import io.nexus.api.raft.batch.Attempt;
+import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,9 +52,9 @@ public final class ForwardLinks implements AutoCloseable {
     }
 
     /** Takes the attempt, which is answered once unless it is withdrawn. */
-    void send(String nodeId, Attempt attempt) {
+    void send(String nodeId, CommandAttempt attempt) {
         if (closed) {
-            attempt.refused(Refusal.of(SubmitFailure.CLOSED));
+            attempt.refused(SubmitRefusal.of(SubmitFailure.CLOSED));
             return;
         }
         links.computeIfAbsent(nodeId, this::link).send(attempt);

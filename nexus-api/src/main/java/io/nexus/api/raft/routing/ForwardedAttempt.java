@@ -3,10 +3,10 @@ package io.nexus.api.raft.routing;
 import com.google.protobuf.UnsafeByteOperations;
 import io.nexus.api.peer.v1.ForwardedCommand;
 import io.nexus.api.peer.v1.ForwardedOutcome;
-import io.nexus.api.raft.Decided;
-import io.nexus.api.raft.Refusal;
+import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
-import io.nexus.api.raft.batch.Attempt;
+import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.api.raft.batch.SegmentBatcher;
 import io.nexus.api.raft.batch.SegmentBatchers;
 import io.nexus.crdt.Token;
@@ -19,48 +19,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A forwarded command in the local batcher, and where its answer goes. */
-final class ForwardedAttempt implements Attempt.Answers {
+final class ForwardedAttempt implements CommandAttempt.Answers {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedAttempt.class);
 
     private final long id;
-    private final ForwardReplies replies;
+    private final ForwardReplyWriter replies;
 
-    private ForwardedAttempt(long id, ForwardReplies replies) {
+    private ForwardedAttempt(long id, ForwardReplyWriter replies) {
         this.id = id;
         this.replies = replies;
     }
 
     /** Answers that the command was not taken. */
-    static void refuse(ForwardedCommand command, SubmitFailure why, ForwardReplies replies) {
-        new ForwardedAttempt(command.getId(), replies).refuse(Refusal.of(why));
+    static void refuse(ForwardedCommand command, SubmitFailure why, ForwardReplyWriter replies) {
+        new ForwardedAttempt(command.getId(), replies).refuse(SubmitRefusal.of(why));
     }
 
-    static void offer(ForwardedCommand command, long nowNanos, SegmentBatchers batchers, ForwardReplies replies) {
+    static void offer(ForwardedCommand command, long nowNanos, SegmentBatchers batchers, ForwardReplyWriter replies) {
         ForwardedAttempt answers = new ForwardedAttempt(command.getId(), replies);
         SegmentBatcher batcher = batchers.get(command.getSegment());
         if (batcher == null) {
-            answers.refuse(Refusal.of(SubmitFailure.CLOSED));
+            answers.refuse(SubmitRefusal.of(SubmitFailure.CLOSED));
             return;
         }
-        Attempt attempt;
+        CommandAttempt attempt;
         try {
             byte[] encoded = command.getCommand().toByteArray();
             Envelope envelope = new Envelope(command.getCommandId(), CommandCodec.decode(ByteBuffer.wrap(encoded)));
             long deadline = nowNanos + TimeUnit.MILLISECONDS.toNanos(command.getBudgetMs());
-            attempt = new Attempt(command.getSegment(), envelope, encoded, deadline, answers);
+            attempt = new CommandAttempt(command.getSegment(), envelope, encoded, deadline, answers);
         } catch (RuntimeException malformed) {
             LOG.atError()
                     .addKeyValue("segment", command.getSegment())
                     .setCause(malformed)
                     .log("forwarded command cannot be read");
-            answers.refuse(Refusal.of(SubmitFailure.CLOSED));
+            answers.refuse(SubmitRefusal.of(SubmitFailure.CLOSED));
             return;
         }
         batcher.offer(attempt);
     }
 
     @Override
-    public void decided(Attempt attempt, Decided decided) {
+    public void decided(CommandAttempt attempt, CommandResult decided) {
         Token token = decided.token();
         replies.answer(ForwardedOutcome.newBuilder()
                 .setId(id)
@@ -71,11 +71,11 @@ final class ForwardedAttempt implements Attempt.Answers {
     }
 
     @Override
-    public void refused(Attempt attempt, Refusal refusal) {
+    public void refused(CommandAttempt attempt, SubmitRefusal refusal) {
         refuse(refusal);
     }
 
-    private void refuse(Refusal refusal) {
+    private void refuse(SubmitRefusal refusal) {
         ForwardedOutcome.Builder outcome = ForwardedOutcome.newBuilder()
                 .setId(id)
                 .setFailure(refusal.failure().name())

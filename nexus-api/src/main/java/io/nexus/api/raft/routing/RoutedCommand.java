@@ -1,8 +1,8 @@
 package io.nexus.api.raft.routing;
 
-import io.nexus.api.raft.Decided;
-import io.nexus.api.raft.Refusal;
-import io.nexus.api.raft.batch.Attempt;
+import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.SubmitRefusal;
+import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand.Retry;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A command of one of this node's callers, from submission to answer: at most one attempt at a time counts, the others
  * were given up. Thread-safe.
  */
-final class RoutedCommand implements Attempt.Answers {
+final class RoutedCommand implements CommandAttempt.Answers {
     /** An attempt that states its age is proposed within this time or not at all, and the age includes this time. */
     private static final long AGED_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -27,9 +27,9 @@ final class RoutedCommand implements Attempt.Answers {
     private final Envelope envelope;
     private final byte[] encoded;
     private final long answerByNanos;
-    private final CompletableFuture<Decided> future = new CompletableFuture<>();
+    private final CompletableFuture<CommandResult> future = new CompletableFuture<>();
     private final Listener listener;
-    private final AtomicReference<@Nullable Attempt> current = new AtomicReference<>();
+    private final AtomicReference<@Nullable CommandAttempt> current = new AtomicReference<>();
     private volatile boolean perhapsApplied;
     private volatile @Nullable String target;
     private volatile @Nullable String owner;
@@ -39,10 +39,10 @@ final class RoutedCommand implements Attempt.Answers {
 
     /** Hears of the ends of attempts, on any thread. */
     interface Listener {
-        void decided(RoutedCommand command, Decided decided);
+        void decided(RoutedCommand command, CommandResult decided);
 
         /** The attempt counted until now. */
-        void refused(RoutedCommand command, Refusal refusal);
+        void refused(RoutedCommand command, SubmitRefusal refusal);
     }
 
     /** @param answerByNanos of {@link System#nanoTime}: no attempt after it, the caller must hear before its deadline */
@@ -58,7 +58,7 @@ final class RoutedCommand implements Attempt.Answers {
         return segment;
     }
 
-    CompletableFuture<Decided> future() {
+    CompletableFuture<CommandResult> future() {
         return future;
     }
 
@@ -104,13 +104,13 @@ final class RoutedCommand implements Attempt.Answers {
      * @param isOwner the node is believed to be the owner; otherwise it is a member that may know
      * @param featureLevel supplies the cluster's level; asked only for a retry
      */
-    Attempt attempt(@Nullable String nodeId, boolean isOwner, IntSupplier featureLevel) {
+    CommandAttempt attempt(@Nullable String nodeId, boolean isOwner, IntSupplier featureLevel) {
         Command command = envelope.command();
         boolean statesAge = command instanceof Retry
                 || (perhapsApplied
                         && Retry.dependsOnWindow(command)
                         && featureLevel.getAsInt() >= FeatureLevel.LEVEL_1);
-        Attempt attempt = statesAge ? agedAttempt() : new Attempt(segment, envelope, encoded, answerByNanos, this);
+        CommandAttempt attempt = statesAge ? agedAttempt() : new CommandAttempt(segment, envelope, encoded, answerByNanos, this);
         target = nodeId;
         owner = isOwner ? nodeId : null;
         tries++;
@@ -119,12 +119,12 @@ final class RoutedCommand implements Attempt.Answers {
     }
 
     /** The engine rejects this attempt if it may have forgotten an earlier one. */
-    private Attempt agedAttempt() {
+    private CommandAttempt agedAttempt() {
         long now = System.nanoTime();
         long proposeBy = now + Math.min(answerByNanos - now, AGED_ATTEMPT_NANOS);
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, proposeBy - submittedNanos));
         Retry retry = Retry.of(envelope.command(), ageMillis);
-        return new Attempt(
+        return new CommandAttempt(
                 segment, new Envelope(envelope.commandId(), retry), CommandCodec.encode(retry), proposeBy, this);
     }
 
@@ -134,19 +134,19 @@ final class RoutedCommand implements Attempt.Answers {
 
     /** The attempt under way does not count any more; it may have been proposed. */
     void abandon() {
-        Attempt abandoned = current.getAndSet(null);
+        CommandAttempt abandoned = current.getAndSet(null);
         if (abandoned != null && !abandoned.withdraw()) {
             perhapsApplied = true;
         }
     }
 
     @Override
-    public void decided(Attempt attempt, Decided decided) {
+    public void decided(CommandAttempt attempt, CommandResult decided) {
         listener.decided(this, decided); // of whichever attempt: the command id makes them one
     }
 
     @Override
-    public void refused(Attempt attempt, Refusal refusal) {
+    public void refused(CommandAttempt attempt, SubmitRefusal refusal) {
         if (refusal.unknown()) {
             perhapsApplied = true;
         }

@@ -1,6 +1,6 @@
 package io.nexus.api.raft.transport;
 
-import io.nexus.api.raft.workaround.AddresseeCheck;
+import io.nexus.api.raft.workaround.RecipientCheck;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -72,7 +72,7 @@ final class MemberConnections extends ServerTransportFilter implements ServerInt
         @Override
         public void onMessage(Q message) {
             if (connection.member == null) {
-                RaftRpcRequestProto request = AddresseeCheck.request(message);
+                RaftRpcRequestProto request = RecipientCheck.request(message);
                 connection.member = request == null
                         ? null
                         : RaftPeerId.valueOf(request.getRequestorId()).toString();

@@ -1,7 +1,7 @@
 package io.nexus.api.raft.transport;
 
-import io.nexus.api.raft.workaround.AddresseeCheck;
-import io.nexus.api.raft.workaround.CommitNews;
+import io.nexus.api.raft.workaround.RecipientCheck;
+import io.nexus.api.raft.workaround.CommitIndexNotifier;
 import io.nexus.api.raft.workaround.DurableReplies;
 import io.nexus.api.raft.workaround.RaftSocketOptions;
 import java.util.EnumSet;
@@ -30,9 +30,9 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     private static final int THREADS = 2;
     private static final String MEMBERS_SERVICE = "RaftServerProtocolService";
 
-    private final AddresseeCheck addressee;
+    private final RecipientCheck addressee;
     private final DurableReplies replies;
-    private final CommitNews news = new CommitNews();
+    private final CommitIndexNotifier news = new CommitIndexNotifier();
     private final MemberConnections connections;
     private final AtomicInteger threads = new AtomicInteger();
     private final ExecutorService executor = Executors.newFixedThreadPool(THREADS, task -> {
@@ -47,7 +47,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
      * @param ended as {@link MemberConnections} wants it
      */
     public RaftTransport(String nodeId, ToLongFunction<RaftGroupId> synced, Consumer<String> ended) {
-        this.addressee = new AddresseeCheck(nodeId);
+        this.addressee = new RecipientCheck(nodeId);
         this.replies = new DurableReplies(synced);
         this.connections = new MemberConnections(ended);
     }

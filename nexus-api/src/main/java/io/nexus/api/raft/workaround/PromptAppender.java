@@ -13,23 +13,23 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  * Sends a group's log to one follower, as Ratis 3.3.0 does but for two things and
  * {@link #getNextIndexForInconsistency one repair}. Its thread is woken only if there is
  * something to send: Ratis wakes it five times for an entry, and with many groups that is much of what an entry costs.
- * And a follower hears soon that an entry is committed ({@link CommitNews}): Ratis tells it with the next entry, or after
+ * And a follower hears soon that an entry is committed ({@link CommitIndexNotifier}): Ratis tells it with the next entry, or after
  * half a second, and a member would know less than a node that follows the feed.
  */
 public final class PromptAppender extends GrpcLogAppender {
-    private final CommitNews news;
+    private final CommitIndexNotifier news;
     private final LostEntryDetector lostEntries = new LostEntryDetector();
     /** Up to here the follower was told, or will be before it could hear anything else. */
     private volatile long toldIndex = RaftLog.INVALID_LOG_INDEX;
 
-    public PromptAppender(RaftServer.Division group, LeaderState leader, FollowerInfo follower, CommitNews news) {
+    public PromptAppender(RaftServer.Division group, LeaderState leader, FollowerInfo follower, CommitIndexNotifier news) {
         super(group, leader, follower);
         this.news = news;
     }
 
     @Override
     public GrpcServicesImpl getServerRpc() {
-        return OneRound.wire(getServer().getRaftServer().getServerRpc());
+        return ForcedElectionLimiter.wire(getServer().getRaftServer().getServerRpc());
     }
 
     /** The log, the commit index or what is known of the follower changed. Any thread, also with the group's lock held. */

@@ -7,7 +7,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.nexus.api.raft.HostedGroup;
-import io.nexus.api.raft.log.GroupDirectory;
+import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.api.raft.log.RaftMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,10 +39,10 @@ public final class VoteGuard {
     private static final int BLOCK = 4096;
     private static final int TRIES = 3;
 
-    private final GroupDirectory directory;
+    private final RaftGroupDirectory directory;
     private final Supplier<Collection<HostedGroup>> hosted;
 
-    public VoteGuard(GroupDirectory directory, Supplier<Collection<HostedGroup>> hosted) {
+    public VoteGuard(RaftGroupDirectory directory, Supplier<Collection<HostedGroup>> hosted) {
         this.directory = directory;
         this.hosted = hosted;
     }

@@ -103,13 +103,13 @@ final class RecordPull {
     private boolean apply(RecordChunk chunk) {
         CatchUp running = catchUp;
         if (running == null) {
-            CatchUp.Kind sent = RecordWire.kind(chunk.getKind());
+            CatchUp.Kind sent = RecordSyncMapper.kind(chunk.getKind());
             kind = sent;
             metrics.catchUp(sent.name().toLowerCase(Locale.ROOT));
-            running = records.replica().catchUp(sent, RecordWire.state(chunk.getState()));
+            running = records.replica().catchUp(sent, RecordSyncMapper.state(chunk.getState()));
             catchUp = running;
         }
-        List<Revision> revisions = RecordWire.revisions(chunk);
+        List<Revision> revisions = RecordSyncMapper.revisions(chunk);
         metrics.received(revisions.size());
         if (!running.chunk(revisions, records.now())) {
             return false;

@@ -1,7 +1,7 @@
 package io.nexus.api.replication.records;
 
 import io.grpc.Status;
-import io.nexus.api.peer.PacedStream;
+import io.nexus.api.peer.FlowControlledStream;
 import io.nexus.api.peer.v1.RecordCatchUp;
 import io.nexus.api.peer.v1.RecordChunk;
 import io.nexus.crdt.CorruptBytes;
@@ -18,9 +18,9 @@ final class RecordSender implements Runnable {
 
     private final Records records;
     private final RecordCatchUp request;
-    private final PacedStream<RecordChunk> out;
+    private final FlowControlledStream<RecordChunk> out;
 
-    RecordSender(Records records, RecordCatchUp request, PacedStream<RecordChunk> out) {
+    RecordSender(Records records, RecordCatchUp request, FlowControlledStream<RecordChunk> out) {
         this.records = records;
         this.request = request;
         this.out = out;
@@ -32,7 +32,7 @@ final class RecordSender implements Runnable {
     }
 
     private void send() throws InterruptedException {
-        VersionVector theirs = RecordWire.vector(request.getVector());
+        VersionVector theirs = RecordSyncMapper.vector(request.getVector());
         try (RecordSnapshot snapshot = records.store().snapshot()) {
             if (request.getCorrecting()) {
                 requireIntact(snapshot);
@@ -42,10 +42,10 @@ final class RecordSender implements Runnable {
                     : RecordReplica.kindFor(snapshot.state(), theirs, request.getEverything());
             RecordSnapshot.Cursor cursor = kind == CatchUp.Kind.NEWS ? snapshot.beyond(theirs) : snapshot.all();
             RecordChunk.Builder chunk = RecordChunk.newBuilder()
-                    .setKind(RecordWire.kind(kind))
-                    .setState(RecordWire.bytes(snapshot.state()));
+                    .setKind(RecordSyncMapper.kind(kind))
+                    .setState(RecordSyncMapper.bytes(snapshot.state()));
             for (List<Revision> page = cursor.next(CHUNK_BYTES); !page.isEmpty(); page = cursor.next(CHUNK_BYTES)) {
-                RecordWire.put(chunk, page);
+                RecordSyncMapper.put(chunk, page);
                 out.send(chunk.build());
                 chunk.clear();
             }
@@ -57,12 +57,12 @@ final class RecordSender implements Runnable {
     private static void requireIntact(RecordSnapshot snapshot) {
         boolean isIntact;
         try {
-            isIntact = RecordSum.of(snapshot, bytes -> {}).isThatOf(snapshot.state());
+            isIntact = RecordChecksum.of(snapshot, bytes -> {}).isThatOf(snapshot.state());
         } catch (CorruptBytes e) {
             isIntact = false;
         }
         if (!isIntact) {
-            throw PacedStream.status(Status.FAILED_PRECONDITION, "the records on this node's disk are wrong too");
+            throw FlowControlledStream.status(Status.FAILED_PRECONDITION, "the records on this node's disk are wrong too");
         }
     }
 }

@@ -178,7 +178,7 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
                 channel,
                 RecordFollow.newBuilder()
                         .setFrom(peers.selfId())
-                        .setVector(RecordWire.bytes(records.replica().state().vector()))
+                        .setVector(RecordSyncMapper.bytes(records.replica().state().vector()))
                         .build());
     }
 
@@ -214,7 +214,7 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
                 take(from, frame);
             }
             if (!frame.getState().isEmpty()) {
-                Statement statement = new Statement(UUID.fromString(from.peer()), RecordWire.state(frame.getState()));
+                Statement statement = new Statement(UUID.fromString(from.peer()), RecordSyncMapper.state(frame.getState()));
                 from.said(records.replica().diverges(statement) ? null : statement);
                 heard(from.peer(), statement);
             }
@@ -235,7 +235,7 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
 
     private void take(RecordFollower from, RecordFrame frame) {
         Origin origin = RevisionCodec.decodeOrigin(frame.getOrigin().toByteArray());
-        List<Revision> writes = RecordWire.writes(frame);
+        List<Revision> writes = RecordSyncMapper.writes(frame);
         metrics.received(writes.size());
         switch (records.replica().tail(origin, frame.getPrev(), writes, records.now())) {
             case APPLIED -> {}

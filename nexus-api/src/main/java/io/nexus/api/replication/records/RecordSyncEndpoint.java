@@ -1,11 +1,11 @@
 package io.nexus.api.replication.records;
 
-import static io.nexus.api.peer.PacedStream.status;
+import static io.nexus.api.peer.FlowControlledStream.status;
 
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.nexus.api.peer.PacedStream;
+import io.nexus.api.peer.FlowControlledStream;
 import io.nexus.api.peer.v1.RecordCatchUp;
 import io.nexus.api.peer.v1.RecordChunk;
 import io.nexus.api.peer.v1.RecordFollow;
@@ -36,7 +36,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
 
     private final Records records;
     private final RecordSettings settings;
-    private final Set<RecordSession> sessions = ConcurrentHashMap.newKeySet();
+    private final Set<RecordTailSender> sessions = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService serving =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "records-serve"));
     private final ExecutorService bulk = new ThreadPoolExecutor(
@@ -54,7 +54,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
     }
 
     private void tick() {
-        for (RecordSession session : sessions) {
+        for (RecordTailSender session : sessions) {
             try {
                 session.tick();
             } catch (RuntimeException e) {
@@ -78,7 +78,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
     /** What a follower sends: the first message opens its session. On one gRPC thread at a time. */
     private final class Questions implements StreamObserver<RecordFollow> {
         private final ServerCallStreamObserver<RecordFrame> out;
-        private @Nullable RecordSession session;
+        private @Nullable RecordTailSender session;
 
         Questions(ServerCallStreamObserver<RecordFrame> out) {
             this.out = out;
@@ -86,7 +86,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
 
         @Override
         public void onNext(RecordFollow question) {
-            RecordSession open = session;
+            RecordTailSender open = session;
             if (open != null) {
                 open.ask();
             } else if (sessions.size() >= SESSIONS_MAX || serving.isShutdown()) {
@@ -98,8 +98,8 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
 
         private void open(RecordFollow first) {
             try {
-                RecordSession opened =
-                        new RecordSession(records, RecordWire.vector(first.getVector()), out, serving, settings);
+                RecordTailSender opened =
+                        new RecordTailSender(records, RecordSyncMapper.vector(first.getVector()), out, serving, settings);
                 session = opened;
                 sessions.add(opened);
                 opened.open();
@@ -109,14 +109,14 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
         }
 
         void ready() {
-            RecordSession open = session;
+            RecordTailSender open = session;
             if (open != null) {
                 open.wake();
             }
         }
 
         void end() {
-            RecordSession open = session;
+            RecordTailSender open = session;
             if (open != null) {
                 RecordSyncEndpoint.this.end(open);
             }
@@ -138,7 +138,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
         return sessions.size();
     }
 
-    private void end(RecordSession session) {
+    private void end(RecordTailSender session) {
         sessions.remove(session);
         try {
             serving.execute(session::close);
@@ -151,7 +151,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
     public void catchUp(RecordCatchUp request, StreamObserver<RecordChunk> responses) {
         ServerCallStreamObserver<RecordChunk> out = (ServerCallStreamObserver<RecordChunk>) responses;
         try {
-            bulk.execute(new RecordSender(records, request, new PacedStream<>(out)));
+            bulk.execute(new RecordSender(records, request, new FlowControlledStream<>(out)));
         } catch (RejectedExecutionException e) {
             out.onError(status(Status.RESOURCE_EXHAUSTED, "busy with other transfers: ask another node, or later"));
         }

@@ -45,8 +45,8 @@ public final class Records implements AutoCloseable {
     private final RecordMetrics metrics;
     private final InstantSource time;
     private final RecordThread thread;
-    private final Lives lives;
-    private final OtherCopies otherCopies = new OtherCopies();
+    private final WriterIncarnation lives;
+    private final RecordRedundancyCheck otherCopies = new RecordRedundancyCheck();
     private final RecordFreshness freshness = new RecordFreshness();
     private final RecordReplica replica;
     private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
@@ -87,8 +87,8 @@ public final class Records implements AutoCloseable {
         this.metrics = setup.metrics();
         this.time = setup.time();
         this.thread = new RecordThread(setup.failure());
-        this.lives = new Lives(store, UUID.fromString(nodeId), setup.settings(), time);
-        this.replica = lives.open(new WatchedStore(store, metrics, this::changed));
+        this.lives = new WriterIncarnation(store, UUID.fromString(nodeId), setup.settings(), time);
+        this.replica = lives.open(new NotifyingRecordStore(store, metrics, this::changed));
         this.tail = newTail();
         metrics.gauges(() -> store.state().live(), queued::get, freshness::stalenessMillis);
     }
@@ -269,11 +269,11 @@ public final class Records implements AutoCloseable {
         return replica;
     }
 
-    Lives lives() {
+    WriterIncarnation lives() {
         return lives;
     }
 
-    OtherCopies otherCopies() {
+    RecordRedundancyCheck otherCopies() {
         return otherCopies;
     }
 

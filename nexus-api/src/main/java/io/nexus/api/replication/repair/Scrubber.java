@@ -1,11 +1,11 @@
 package io.nexus.api.replication.repair;
 
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.replication.DigestComparison;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.PeerProgress;
-import io.nexus.api.replication.ReadPace;
+import io.nexus.api.replication.ReadRateLimiter;
 import io.nexus.api.replication.source.FeedHub;
 import io.nexus.statemachine.storage.Recount;
 import io.nexus.statemachine.storage.StorageFailure;
@@ -63,7 +63,7 @@ public final class Scrubber implements AutoCloseable {
             FeedHub hub,
             PeerProgress progress,
             ClusterView cluster,
-            GroupView groups,
+            RaftGroupView groups,
             FeedMetrics metrics,
             Duration interval,
             Consumer<Throwable> fatal) {}
@@ -104,12 +104,12 @@ public final class Scrubber implements AutoCloseable {
                     compare = now + COMPARE_NANOS;
                 }
                 if (now - due >= 0) {
-                    boolean unused = intact(done, ReadPace.inBackground(BYTES_PER_SECOND));
+                    boolean unused = intact(done, ReadRateLimiter.inBackground(BYTES_PER_SECOND));
                     done = (done + 1) % streams();
                     due = now + pauseNanos();
                 }
             }
-        } catch (InterruptedException | ReadPace.Interrupted e) {
+        } catch (InterruptedException | ReadRateLimiter.Interrupted e) {
             LOG.atDebug().log("scrubbing ends");
         } catch (RuntimeException e) {
             if (!closed) {
@@ -147,14 +147,14 @@ public final class Scrubber implements AutoCloseable {
                     .addKeyValue("peer", other.nodeId())
                     .addKeyValue("seq", other.seq())
                     .log("two copies differ at an equal position, reading this one");
-            if (intact(segment, new ReadPace(BYTES_PER_SECOND)) && comparison.weAreWrong(segment)) {
+            if (intact(segment, new ReadRateLimiter(BYTES_PER_SECOND)) && comparison.weAreWrong(segment)) {
                 ports.hub.foundWrong(segment);
             }
         }
     }
 
     /** False if the rows are not what the position says; then whoever mends it has heard of it. */
-    private boolean intact(int segment, ReadPace pace) {
+    private boolean intact(int segment, ReadRateLimiter pace) {
         try {
             Recount found = ports.reading.read(segment, pace);
             if (found != null) {

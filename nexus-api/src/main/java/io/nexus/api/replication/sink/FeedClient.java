@@ -3,8 +3,8 @@ package io.nexus.api.replication.sink;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.TailBatch;
-import io.nexus.api.raft.GroupView;
-import io.nexus.api.replication.Copies;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.FollowState;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Keeps this node's copies of the segments that it does not host: follows one upstream in each stream, applies what
  * comes on one writer thread. The store's write-ahead log makes these writes durable.
  */
-public final class FeedClient implements Copies, AutoCloseable {
+public final class FeedClient implements ReplicaStates, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeedClient.class);
     private static final long TICK_MILLIS = 250;
     private static final int FETCHES_AT_ONCE = 2;
@@ -55,7 +55,7 @@ public final class FeedClient implements Copies, AutoCloseable {
      */
     public record Ports(
             Peers peers,
-            GroupView groups,
+            RaftGroupView groups,
             ClusterView cluster,
             PeerProgress progress,
             NodeStore store,
@@ -66,7 +66,7 @@ public final class FeedClient implements Copies, AutoCloseable {
 
     public FeedClient(Ports ports) {
         this.ports = ports;
-        Tails tails = new Tails(ports.peers, this::clusterId, this::write, this::batch, this::lost);
+        PeerTails tails = new PeerTails(ports.peers, this::clusterId, this::write, this::batch, this::lost);
         Upstreams upstreams = new Upstreams(ports.peers, ports.groups, ports.cluster, ports.progress);
         this.context = new FollowContext(
                 ports.peers,

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 record FollowContext(
         Peers peers,
         Supplier<String> clusterId,
-        Tails tails,
+        PeerTails tails,
         Upstreams upstreams,
         FeedListener listener,
         FeedMetrics metrics,

@@ -3,7 +3,7 @@ package io.nexus.api.replication.sink;
 import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.peer.v1.TailBatch;
 import io.nexus.api.replication.FollowState;
-import io.nexus.api.replication.Wire;
+import io.nexus.api.replication.FeedMapper;
 import io.nexus.crdt.CorruptBytes;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Effect;
@@ -42,7 +42,7 @@ final class FollowedStream implements SegmentFetch.Events, SegmentRepair.Events 
     private final StreamReceiver receiver;
     private final CatchUpSlot catchUp;
     private final RepairSlot repair;
-    private final StreamNews news;
+    private final StreamReporter news;
     private final UpstreamPicker picker;
     private @Nullable String following;
     private volatile FollowState state = FollowState.NONE;
@@ -59,7 +59,7 @@ final class FollowedStream implements SegmentFetch.Events, SegmentRepair.Events 
         this.receiver = new StreamReceiver(stored(), BranchesRow::in);
         this.catchUp = new CatchUpSlot(stream, store, node, this);
         this.repair = new RepairSlot(stream, store, node, this);
-        this.news = new StreamNews(stream, node);
+        this.news = new StreamReporter(stream, node);
         this.picker = new UpstreamPicker(stream, node);
     }
 
@@ -72,7 +72,7 @@ final class FollowedStream implements SegmentFetch.Events, SegmentRepair.Events 
             if (batch.getVerdict() == TailBatch.Verdict.FULL) {
                 picker.full(peer, batch.getInsteadList(), System.nanoTime());
             }
-            handle(receiver.verdict(peer, Wire.verdict(batch.getVerdict())));
+            handle(receiver.verdict(peer, FeedMapper.verdict(batch.getVerdict())));
         } else if (!takeWay(peer, batch.getViaList())) {
             LOG.atInfo().addKeyValue("stream", stream).addKeyValue("peer", peer).log("upstream follows this node");
         } else if (batch.getStepsCount() == 0) {
@@ -110,8 +110,8 @@ final class FollowedStream implements SegmentFetch.Events, SegmentRepair.Events 
         try {
             handle(
                     chunk.getLast()
-                            ? receiver.lastChunk(session, Wire.position(chunk))
-                            : receiver.chunk(session, Wire.rows(chunk)));
+                            ? receiver.lastChunk(session, FeedMapper.position(chunk))
+                            : receiver.chunk(session, FeedMapper.rows(chunk)));
         } catch (CorruptBytes e) {
             ended(session, e);
         }

@@ -6,7 +6,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.nexus.api.peer.v1.FeedServiceGrpc;
 import io.nexus.api.peer.v1.TailBatch;
 import io.nexus.api.peer.v1.TailRequest;
-import io.nexus.api.replication.Wire;
+import io.nexus.api.replication.FeedMapper;
 import io.nexus.crdt.Cursor;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +66,7 @@ final class PeerTail {
     }
 
     void subscribe(Cursor from) {
-        send(request().addSubscribe(Wire.position(from)));
+        send(request().addSubscribe(FeedMapper.position(from)));
     }
 
     void unsubscribe(int stream) {
@@ -79,7 +79,7 @@ final class PeerTail {
         long now = System.nanoTime();
         if (now - acknowledgedNanos >= ACKNOWLEDGE_NANOS && out != null && out.isReady()) {
             acknowledgedNanos = now;
-            send(request().addApplied(Wire.position(applied)));
+            send(request().addApplied(FeedMapper.position(applied)));
         }
     }
 

@@ -6,11 +6,11 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.peer.v1.CatchUpRequest;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.PeerProgress;
-import io.nexus.api.replication.Wire;
+import io.nexus.api.replication.FeedMapper;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.CorruptBytes;
 import io.nexus.crdt.Position;
@@ -46,7 +46,7 @@ public final class SegmentPuller implements SegmentSource {
     /** @param listener hears of the install, on the caller's thread */
     public SegmentPuller(
             Peers peers,
-            GroupView groups,
+            RaftGroupView groups,
             ClusterView cluster,
             PeerProgress progress,
             FeedListener listener,
@@ -109,7 +109,7 @@ public final class SegmentPuller implements SegmentSource {
         }
         try (RemoteChunks chunks = new RemoteChunks(channel, request)) {
             CatchUpChunk first = chunks.next();
-            if (!first.getLast() || !goOn(store, request, Wire.position(first))) {
+            if (!first.getLast() || !goOn(store, request, FeedMapper.position(first))) {
                 try (SegmentStore.Install install = store.install()) {
                     install(install, first, chunks, store);
                 }
@@ -125,7 +125,7 @@ public final class SegmentPuller implements SegmentSource {
      * known to be wrong is not right by that.
      */
     private static boolean goOn(SegmentStore store, CatchUpRequest request, Position there) {
-        boolean isKnown = Wire.isKnown(request, there);
+        boolean isKnown = FeedMapper.isKnown(request, there);
         Position here = store.position();
         if (isKnown && here != null && here.index() < there.index()) {
             store.advance(there.term(), there.index(), there.clockMillis());
@@ -138,13 +138,13 @@ public final class SegmentPuller implements SegmentSource {
         Branches branches = Branches.NONE;
         for (CatchUpChunk chunk = first; ; chunk = chunks.next()) {
             if (chunk.getLast()) {
-                Position position = Wire.position(chunk);
+                Position position = FeedMapper.position(chunk);
                 leave(store, position, branches);
                 install.finish(position);
                 return;
             }
             metrics.caughtUp(chunk.getRows().size());
-            for (RowChange row : Wire.rows(chunk)) {
+            for (RowChange row : FeedMapper.rows(chunk)) {
                 byte[] value = row.value();
                 if (value == null) {
                     throw new CorruptBytes("a deleted row in a whole segment");

@@ -3,9 +3,9 @@ package io.nexus.api.replication.sink;
 import io.grpc.Channel;
 import io.nexus.api.peer.v1.RepairReply;
 import io.nexus.api.peer.v1.RepairRequest;
-import io.nexus.api.replication.ReadPace;
+import io.nexus.api.replication.ReadRateLimiter;
 import io.nexus.api.replication.repair.RepairCall;
-import io.nexus.api.replication.repair.RepairWire;
+import io.nexus.api.replication.repair.RepairMapper;
 import io.nexus.api.replication.repair.SnapshotRows;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.CorruptBytes;
@@ -101,7 +101,7 @@ public final class SegmentRepair implements Runnable {
             if (snapshot == null) {
                 throw new IOException("there is nothing to repair");
             }
-            Recount own = snapshot.recount(new ReadPace(BYTES_PER_SECOND));
+            Recount own = snapshot.recount(new ReadRateLimiter(BYTES_PER_SECOND));
             found = own;
             call.start(channel);
             reconcile(snapshot, own);
@@ -113,7 +113,7 @@ public final class SegmentRepair implements Runnable {
                     .setCause(e)
                     .log("repair broke off");
             failed(wrong ? RepairFailure.SOURCE_WRONG : RepairFailure.BROKEN);
-        } catch (InterruptedException | ReadPace.Interrupted e) {
+        } catch (InterruptedException | ReadRateLimiter.Interrupted e) {
             Thread.currentThread().interrupt(); // the node is closing
         } catch (IllegalStateException e) {
             if (!over) {
@@ -128,8 +128,8 @@ public final class SegmentRepair implements Runnable {
     private void reconcile(SegmentStore.StoreSnapshot snapshot, Recount own)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         RepairReply offer = call.ask(first);
-        Position theirs = RepairWire.position(offer);
-        RangePrint goal = RepairWire.whole(offer);
+        Position theirs = RepairMapper.position(offer);
+        RangePrint goal = RepairMapper.whole(offer);
         tell(() -> events.repairOffered(session, theirs));
         decision.get(DECISION_SECONDS, TimeUnit.SECONDS);
         if (!theirs.sameBranch(snapshot.position())) {
@@ -139,13 +139,13 @@ public final class SegmentRepair implements Runnable {
             }
         }
         RangePrint before = new RangePrint(KeyRange.ALL, own.rows(), own.digest());
-        RepairPlan plan = new RepairPlan(new SnapshotRows(snapshot, new ReadPace(BYTES_PER_SECOND)), before, goal);
+        RepairPlan plan = new RepairPlan(new SnapshotRows(snapshot, new ReadRateLimiter(BYTES_PER_SECOND)), before, goal);
         Next next = plan.next();
         while (true) {
             if (next instanceof Next.Expand expand) {
-                next = plan.expanded(RepairWire.expansions(ask(RepairWire.question(expand))));
+                next = plan.expanded(RepairMapper.expansions(ask(RepairMapper.question(expand))));
             } else if (next instanceof Next.Fetch fetch) {
-                next = plan.fetched(RepairWire.rows(ask(RepairWire.question(fetch))));
+                next = plan.fetched(RepairMapper.rows(ask(RepairMapper.question(fetch))));
             } else {
                 break;
             }
@@ -160,7 +160,7 @@ public final class SegmentRepair implements Runnable {
     /** The fork table of the peer's copy. */
     private Branches branches() throws IOException, InterruptedException {
         Next.Fetch row = new Next.Fetch(List.of(RowKeys.branches()));
-        byte[] value = RepairWire.rows(ask(RepairWire.question(row))).get(0).value();
+        byte[] value = RepairMapper.rows(ask(RepairMapper.question(row))).get(0).value();
         return value == null ? Branches.NONE : BranchesRow.decode(value);
     }
 
@@ -174,9 +174,9 @@ public final class SegmentRepair implements Runnable {
     void verify(Position of) {
         try (SegmentStore.StoreSnapshot snapshot = store.snapshot()) {
             boolean intact = snapshot != null
-                    && snapshot.recount(new ReadPace(BYTES_PER_SECOND)).intact();
+                    && snapshot.recount(new ReadRateLimiter(BYTES_PER_SECOND)).intact();
             tell(() -> events.repairVerified(session, of, intact));
-        } catch (ReadPace.Interrupted e) {
+        } catch (ReadRateLimiter.Interrupted e) {
             Thread.currentThread().interrupt(); // the node is closing
         }
     }

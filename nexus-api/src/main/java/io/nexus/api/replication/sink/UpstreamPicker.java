@@ -29,8 +29,8 @@ final class UpstreamPicker {
 
     private final int stream;
     private final FollowContext node;
-    private final Avoided avoided = new Avoided();
-    private final UpstreamWatch watch = new UpstreamWatch();
+    private final PeerBackoff avoided = new PeerBackoff();
+    private final UpstreamMonitor watch = new UpstreamMonitor();
     private final Map<String, Long> fullAt = new HashMap<>();
     private final Set<String> named = new LinkedHashSet<>();
     private List<String> via = List.of();
@@ -55,7 +55,7 @@ final class UpstreamPicker {
         Optional<Upstream> chosen = node.upstreams()
                 .choose(
                         stream,
-                        new UpstreamChoice.Terms(
+                        new UpstreamPolicy.Terms(
                                 peer -> (anybody || avoided.allows(peer, now)) && !isFull(peer, now, FULL_NANOS),
                                 receiver::tooOldAt,
                                 List.copyOf(named)),
@@ -66,14 +66,14 @@ final class UpstreamPicker {
     }
 
     /** What is to be said of the upstream that is followed. */
-    UpstreamWatch.Finding look(String upstream, Position here, long now) {
-        UpstreamWatch.Finding finding = watch.look(
+    UpstreamMonitor.Finding look(String upstream, Position here, long now) {
+        UpstreamMonitor.Finding finding = watch.look(
                 now,
                 node.tails().heardNanos(upstream, now),
                 here.seq(),
                 node.upstreams().known(stream, here.incarnation(), upstream),
                 node.upstreams().bestKnown(stream, here.incarnation()));
-        if (finding != UpstreamWatch.Finding.FINE) {
+        if (finding != UpstreamMonitor.Finding.FINE) {
             LOG.atInfo()
                     .addKeyValue("stream", stream)
                     .addKeyValue("upstream", upstream)

@@ -2,7 +2,7 @@ package io.nexus.api.replication.sink;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.replication.PeerProgress;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Upstream;
@@ -16,22 +16,22 @@ import org.jspecify.annotations.Nullable;
 /** Who could be followed in a stream, from what this node knows of the others. Thread-safe, never blocks. */
 final class Upstreams {
     private final Peers peers;
-    private final GroupView groups;
+    private final RaftGroupView groups;
     private final ClusterView cluster;
     private final PeerProgress progress;
 
-    Upstreams(Peers peers, GroupView groups, ClusterView cluster, PeerProgress progress) {
+    Upstreams(Peers peers, RaftGroupView groups, ClusterView cluster, PeerProgress progress) {
         this.peers = peers;
         this.groups = groups;
         this.cluster = cluster;
         this.progress = progress;
     }
 
-    /** See {@link UpstreamChoice#choose}. */
-    Optional<Upstream> choose(int stream, UpstreamChoice.Terms terms, Position here, boolean replace) {
-        UpstreamChoice.Terms alive =
-                new UpstreamChoice.Terms(up().and(terms.reachable()), terms.tooOld(), terms.named());
-        return UpstreamChoice.choose(candidates(stream), alive, here, replace);
+    /** See {@link UpstreamPolicy#choose}. */
+    Optional<Upstream> choose(int stream, UpstreamPolicy.Terms terms, Position here, boolean replace) {
+        UpstreamPolicy.Terms alive =
+                new UpstreamPolicy.Terms(up().and(terms.reachable()), terms.tooOld(), terms.named());
+        return UpstreamPolicy.choose(candidates(stream), alive, here, replace);
     }
 
     /**
@@ -69,7 +69,7 @@ final class Upstreams {
         @Nullable String owner = groups.owner(stream);
         List<String> members = members(stream);
         return candidates(stream).stream()
-                .map(UpstreamChoice.Candidate::nodeId)
+                .map(UpstreamPolicy.Candidate::nodeId)
                 .filter(up())
                 .sorted(java.util.Comparator.comparing((String n) -> !n.equals(owner))
                         .thenComparing(n -> !members.contains(n)))
@@ -85,18 +85,18 @@ final class Upstreams {
         return stream < seats.size() ? seats.get(stream) : List.of();
     }
 
-    private List<UpstreamChoice.Candidate> candidates(int stream) {
+    private List<UpstreamPolicy.Candidate> candidates(int stream) {
         @Nullable String owner = groups.owner(stream);
         List<String> members = members(stream);
         List<PeerProgress.Progress> heard = progress.of(stream);
-        List<UpstreamChoice.Candidate> candidates = new ArrayList<>();
+        List<UpstreamPolicy.Candidate> candidates = new ArrayList<>();
         for (NodeEntry node : peers.others()) {
             String id = node.nodeId();
             PeerProgress.Progress of = heard.stream()
                     .filter(p -> p.nodeId().equals(id))
                     .findFirst()
                     .orElse(new PeerProgress.Progress(id, 0, -1, false));
-            candidates.add(new UpstreamChoice.Candidate(
+            candidates.add(new UpstreamPolicy.Candidate(
                     id, id.equals(owner), members.contains(id), of.live(), of.incarnation(), of.seq()));
         }
         return candidates;

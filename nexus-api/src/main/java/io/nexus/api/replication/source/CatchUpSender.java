@@ -1,12 +1,12 @@
 package io.nexus.api.replication.source;
 
-import static io.nexus.api.peer.PacedStream.status;
+import static io.nexus.api.peer.FlowControlledStream.status;
 
 import io.grpc.Status;
-import io.nexus.api.peer.PacedStream;
+import io.nexus.api.peer.FlowControlledStream;
 import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.peer.v1.CatchUpRequest;
-import io.nexus.api.replication.Wire;
+import io.nexus.api.replication.FeedMapper;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.RowCodec;
@@ -20,11 +20,11 @@ final class CatchUpSender implements Runnable {
 
     private final FeedHub hub;
     private final CatchUpRequest request;
-    private final PacedStream<CatchUpChunk> out;
+    private final FlowControlledStream<CatchUpChunk> out;
     private final List<RowChange> pending = new ArrayList<>();
     private int pendingBytes;
 
-    CatchUpSender(FeedHub hub, CatchUpRequest request, PacedStream<CatchUpChunk> out) {
+    CatchUpSender(FeedHub hub, CatchUpRequest request, FlowControlledStream<CatchUpChunk> out) {
         this.hub = hub;
         this.request = request;
         this.out = out;
@@ -49,11 +49,11 @@ final class CatchUpSender implements Runnable {
                         Status.FAILED_PRECONDITION,
                         "at log index " + position.index() + ", asked for " + request.getMinLogIndex());
             }
-            if (!Wire.isKnown(request, position)) {
+            if (!FeedMapper.isKnown(request, position)) {
                 snapshot.scan(new byte[0], this::row);
                 flush();
             }
-            out.send(Wire.last(position));
+            out.send(FeedMapper.last(position));
         } catch (Interrupted e) {
             throw e.cause;
         }
@@ -74,7 +74,7 @@ final class CatchUpSender implements Runnable {
 
     private void flush() throws InterruptedException {
         if (!pending.isEmpty()) {
-            out.send(Wire.chunk(pending));
+            out.send(FeedMapper.chunk(pending));
             pending.clear();
             pendingBytes = 0;
         }

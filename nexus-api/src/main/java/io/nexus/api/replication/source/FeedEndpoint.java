@@ -1,12 +1,12 @@
 package io.nexus.api.replication.source;
 
-import static io.nexus.api.peer.PacedStream.status;
+import static io.nexus.api.peer.FlowControlledStream.status;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.nexus.api.peer.PacedStream;
+import io.nexus.api.peer.FlowControlledStream;
 import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.peer.v1.CatchUpRequest;
 import io.nexus.api.peer.v1.FeedServiceGrpc;
@@ -45,9 +45,9 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
     private static final String STOPPING = "the node is stopping";
 
     private final FeedHub hub;
-    private final Fanout fanout;
+    private final FanoutLimiter fanout;
     private final Supplier<String> clusterId;
-    private final Set<TailSession> sessions = ConcurrentHashMap.newKeySet();
+    private final Set<TailSender> sessions = ConcurrentHashMap.newKeySet();
     private @Nullable ScheduledExecutorService serving;
     private @Nullable ExecutorService bulk;
     private volatile boolean closed;
@@ -58,7 +58,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
      */
     public FeedEndpoint(FeedHub hub, Supplier<String> clusterId, int fanOut) {
         this.hub = hub;
-        this.fanout = new Fanout(fanOut);
+        this.fanout = new FanoutLimiter(fanOut);
         this.clusterId = clusterId;
     }
 
@@ -107,7 +107,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         ServerCallStreamObserver<TailBatch> out = (ServerCallStreamObserver<TailBatch>) responses;
         ScheduledExecutorService executor = started(serving);
         out.disableAutoRequest();
-        TailSession session = new TailSession(hub, fanout, out, executor);
+        TailSender session = new TailSender(hub, fanout, out, executor);
         out.setOnReadyHandler(session::wake);
         out.setOnCancelHandler(() -> end(session, executor));
         if (closed || sessions.size() >= SESSIONS_MAX) {
@@ -130,7 +130,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
             return;
         }
         try {
-            sendCopy(request.getStream(), new CatchUpSender(hub, request, new PacedStream<>(out)));
+            sendCopy(request.getStream(), new CatchUpSender(hub, request, new FlowControlledStream<>(out)));
         } catch (RejectedExecutionException e) {
             out.onError(status(Status.RESOURCE_EXHAUSTED, "busy with other catch-ups: ask another node, or later"));
         }
@@ -198,7 +198,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         });
     }
 
-    private void keepAlive(TailSession session) {
+    private void keepAlive(TailSender session) {
         try {
             session.keepAlive();
         } catch (RuntimeException e) {
@@ -221,7 +221,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         }
     }
 
-    private void end(TailSession session, ScheduledExecutorService executor) {
+    private void end(TailSender session, ScheduledExecutorService executor) {
         sessions.remove(session);
         onServing(executor, session::close);
     }
@@ -239,12 +239,12 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
 
     /** What a follower says, handed to the serving thread one by one. */
     private final class Requests implements StreamObserver<TailRequest> {
-        private final TailSession session;
+        private final TailSender session;
         private final ServerCallStreamObserver<TailBatch> out;
         private final ScheduledExecutorService executor;
 
         private Requests(
-                TailSession session, ServerCallStreamObserver<TailBatch> out, ScheduledExecutorService executor) {
+                TailSender session, ServerCallStreamObserver<TailBatch> out, ScheduledExecutorService executor) {
             this.session = session;
             this.out = out;
             this.executor = executor;

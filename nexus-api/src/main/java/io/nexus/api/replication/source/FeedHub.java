@@ -3,7 +3,7 @@ package io.nexus.api.replication.source;
 import io.nexus.api.replication.DigestComparison;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.FeedMetrics;
-import io.nexus.api.replication.WrongCopies;
+import io.nexus.api.replication.CorruptionListener;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Digest;
@@ -39,8 +39,8 @@ public final class FeedHub implements FeedListener {
 
     private final NodeStore store;
     private final FeedMetrics metrics;
-    private final List<Outlet> outlets = new ArrayList<>();
-    private volatile WrongCopies wrongCopies = segment -> {};
+    private final List<FeedPublisher> outlets = new ArrayList<>();
+    private volatile CorruptionListener wrongCopies = segment -> {};
 
     /** @param streams number of the ring's segments and the meta group; lone segments may come later */
     public FeedHub(int streams, NodeStore store, FeedMetrics metrics) {
@@ -48,7 +48,7 @@ public final class FeedHub implements FeedListener {
         this.metrics = metrics;
         SpareBytes spare = new SpareBytes(SPARE_BYTES);
         for (int i = 0; i < ClusterPlan.streamsMax(streams - 1); i++) {
-            outlets.add(new Outlet(Math.min(FeedRing.DEFAULT_BYTES, WINDOW_BYTES / streams), spare));
+            outlets.add(new FeedPublisher(Math.min(FeedRing.DEFAULT_BYTES, WINDOW_BYTES / streams), spare));
         }
     }
 
@@ -58,7 +58,7 @@ public final class FeedHub implements FeedListener {
     }
 
     /** From then on somebody hears of copies that turn out to be wrong. */
-    public void onWrong(WrongCopies listener) {
+    public void onWrong(CorruptionListener listener) {
         wrongCopies = listener;
     }
 
@@ -127,7 +127,7 @@ public final class FeedHub implements FeedListener {
         if (!has(after.stream())) {
             return new FeedRing.Window(Verdict.NOT_HERE, List.of(), after);
         }
-        Outlet outlet = outlets.get(after.stream());
+        FeedPublisher outlet = outlets.get(after.stream());
         if (outlet.suspect()) {
             return new FeedRing.Window(Verdict.NOT_HERE, List.of(), after);
         }

@@ -6,8 +6,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.peer.v1.RepairReply;
 import io.nexus.api.peer.v1.RepairRequest;
-import io.nexus.api.replication.ReadPace;
-import io.nexus.api.replication.repair.RepairWire;
+import io.nexus.api.replication.ReadRateLimiter;
+import io.nexus.api.replication.repair.RepairMapper;
 import io.nexus.api.replication.repair.SnapshotRows;
 import io.nexus.api.replication.sink.SegmentRepair;
 import io.nexus.crdt.repair.KeyRange;
@@ -73,7 +73,7 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
             out.onCompleted();
         } catch (StatusRuntimeException e) {
             fail(e);
-        } catch (InterruptedException | ReadPace.Interrupted e) {
+        } catch (InterruptedException | ReadRateLimiter.Interrupted e) {
             Thread.currentThread().interrupt(); // only the closing endpoint interrupts
             fail(status(Status.UNAVAILABLE, "the node is stopping"));
         } catch (RuntimeException e) {
@@ -83,20 +83,20 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
     }
 
     private void serve(StoreSnapshot snapshot) throws InterruptedException {
-        IntConsumer pace = new ReadPace(SegmentRepair.BYTES_PER_SECOND);
+        IntConsumer pace = new ReadRateLimiter(SegmentRepair.BYTES_PER_SECOND);
         Recount own = snapshot.recount(pace);
         if (!own.intact()) {
             hub.foundWrong(own);
             throw status(Status.DATA_LOSS, "this copy of stream " + stream + " is damaged itself");
         }
         RepairSource source = new RepairSource(new SnapshotRows(snapshot, pace));
-        out.onNext(RepairWire.offer(own.position(), new RangePrint(KeyRange.ALL, own.rows(), own.digest())));
+        out.onNext(RepairMapper.offer(own.position(), new RangePrint(KeyRange.ALL, own.rows(), own.digest())));
         while (!out.isCancelled()) {
             RepairRequest question = questions.poll(QUESTION_SECONDS, TimeUnit.SECONDS);
             if (question == null || question == END) {
                 return;
             }
-            out.onNext(RepairWire.answer(source, question));
+            out.onNext(RepairMapper.answer(source, question));
         }
     }
 

@@ -7,16 +7,16 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.Parts;
-import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.MultiSegmentChange;
+import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.TargetPins;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.lookup.GroupLookups;
-import io.nexus.api.service.lookup.GroupReader;
+import io.nexus.api.service.lookup.PoolGroupLookups;
+import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.api.service.lookup.SubscriberResolver;
@@ -66,11 +66,11 @@ public final class AllocationService {
     private final PoolFinder finder;
     private final PoolCommands commands;
     private final CommandIds ids;
-    private final GroupLookups lookups;
+    private final PoolGroupLookups lookups;
     private final SubscriberResolver resolver;
-    private final GroupFinder groups;
-    private final GroupCalls groupCalls;
-    private final OutlookService outlooks;
+    private final PoolGroupFinder groups;
+    private final PoolGroupCalls groupCalls;
+    private final DryRunService outlooks;
     private final LineLeaseService lineLeases;
     private final Meters meters;
 
@@ -81,11 +81,11 @@ public final class AllocationService {
         this.groups = ports.groups;
         this.ids = ports.ids;
         this.commands = new PoolCommands(finder, ports.router, ids);
-        this.lookups = new GroupLookups(ports.lookups, groups);
+        this.lookups = new PoolGroupLookups(ports.lookups, groups);
         this.resolver = new SubscriberResolver(ports.lookups, groups);
-        GroupPorts groupPorts = new GroupPorts(groups, finder, commands, ports.router, ids, ports.groupReader);
-        this.groupCalls = new GroupCalls(groupPorts);
-        this.outlooks = new OutlookService(groupPorts, resolver);
+        PoolGroupAccess groupPorts = new PoolGroupAccess(groups, finder, commands, ports.router, ids, ports.groupReader);
+        this.groupCalls = new PoolGroupCalls(groupPorts);
+        this.outlooks = new DryRunService(groupPorts, resolver);
         this.meters = ports.meters;
         this.lineLeases = new LineLeaseService(groupPorts, groupCalls, meters, this::measure);
     }
@@ -96,15 +96,15 @@ public final class AllocationService {
     }
 
     /** What an allocate would be answered. */
-    public OutlookService outlooks() {
+    public DryRunService outlooks() {
         return outlooks;
     }
 
     /** What the service is built on. */
     public record Ports(
             PoolFinder finder,
-            GroupFinder groups,
-            GroupReader groupReader,
+            PoolGroupFinder groups,
+            PoolGroupReader groupReader,
             CommandRouter router,
             CommandIds ids,
             Lookups lookups,
@@ -115,13 +115,13 @@ public final class AllocationService {
      *
      * @param created false: the identity held it already
      */
-    public record Granted(Holding holding, boolean created, Token token) {
+    public record Granted(AllocationView holding, boolean created, Token token) {
         private Granted requestedAs(String subscriber) {
             return new Granted(holding.requestedAs(subscriber), created, token);
         }
     }
 
-    public record Renewed(Holding holding, Token token) {
+    public record Renewed(AllocationView holding, Token token) {
         private Renewed requestedAs(String subscriber) {
             return new Renewed(holding.requestedAs(subscriber), token);
         }
@@ -132,7 +132,7 @@ public final class AllocationService {
      *
      * @param token null if the allocations were of several segments: a token is of one
      */
-    public record Released(List<Holding> holdings, @Nullable Token token) {
+    public record Released(List<AllocationView> holdings, @Nullable Token token) {
         private Released requestedAs(String subscriber) {
             return new Released(
                     holdings.stream()
@@ -148,7 +148,7 @@ public final class AllocationService {
 
     public CompletableFuture<Granted> allocate(Requests.Allocate request, long retryAgeMillis, long deadlineNanos) {
         long ttl = request.ttlSeconds();
-        return give(request, false, () -> RequestRules.ttl(ttl, request.type()), retryAgeMillis, deadlineNanos);
+        return give(request, false, () -> RequestValidator.ttl(ttl, request.type()), retryAgeMillis, deadlineNanos);
     }
 
     /** Gives something that ends by itself unless it is confirmed; the request's time is that of the offer. */
@@ -158,7 +158,7 @@ public final class AllocationService {
 
     public CompletableFuture<Granted> offer(Requests.Allocate request, long retryAgeMillis, long deadlineNanos) {
         long ttl = request.ttlSeconds();
-        return give(request, true, () -> RequestRules.offerTtl(ttl, request.type()), retryAgeMillis, deadlineNanos);
+        return give(request, true, () -> RequestValidator.offerTtl(ttl, request.type()), retryAgeMillis, deadlineNanos);
     }
 
     private CompletableFuture<Granted> give(
@@ -170,11 +170,11 @@ public final class AllocationService {
         long startNanos = System.nanoTime();
         return guarded(() -> {
                     Identity given = identity(request.subscriber(), request.duid(), request.iaid());
-                    String poolId = RequestRules.pool("pool_id", request.poolId());
-                    byte[] mac = RequestRules.mac(request.mac());
+                    String poolId = RequestValidator.pool("pool_id", request.poolId());
+                    byte[] mac = RequestValidator.mac(request.mac());
                     long ttl = checkedTtl.getAsLong();
-                    Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
-                    int length = RequestRules.length(request.prefixLength());
+                    Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
+                    int length = RequestValidator.length(request.prefixLength());
                     Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
                     String kind = isOffer ? "offer" : "allocate";
                     return resolver.forAllocation(given, poolId, request.ip(), deadlineNanos)
@@ -185,7 +185,7 @@ public final class AllocationService {
                                         long commandId = group.isPresent() && idempotency.hasReceipts(router)
                                                 ? ids.ofHolding(kind, poolId, given, idempotency.requestId())
                                                 : ids.of(kind, given.subscriber(), idempotency.requestId());
-                                        GroupWish wish = new GroupWish(
+                                        AllocationSpec wish = new AllocationSpec(
                                                 owner,
                                                 mac,
                                                 request.ip(),
@@ -206,7 +206,7 @@ public final class AllocationService {
                 .whenComplete((granted, thrown) -> measure(request.poolId(), startNanos, granted, thrown));
     }
 
-    private CompletableFuture<Granted> give(String poolId, GroupWish wish, long deadlineNanos) {
+    private CompletableFuture<Granted> give(String poolId, AllocationSpec wish, long deadlineNanos) {
         return commands.submit(poolId, wish.commandId(), wish.idempotency(), wish::command, deadlineNanos)
                 .thenApply(done -> new Granted(one(done), done.outcome().changed(), done.token()));
     }
@@ -218,9 +218,9 @@ public final class AllocationService {
     public CompletableFuture<Renewed> confirm(Requests.Confirm request, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
             Identity given = identity(request.subscriber(), request.duid(), request.iaid());
-            String poolId = RequestRules.pool("pool_id", request.poolId());
-            long ttl = RequestRules.ttl(request.ttlSeconds(), request.type());
-            Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
+            String poolId = RequestValidator.pool("pool_id", request.poolId());
+            long ttl = RequestValidator.ttl(request.ttlSeconds(), request.type());
+            Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
             Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
             long commandId = ids.ofHolding("confirm", poolId, given, idempotency.requestId());
             return update(
@@ -237,7 +237,7 @@ public final class AllocationService {
                                     pool -> new Command.Confirm(
                                             pool.instance(),
                                             owner,
-                                            RequestRules.requested(request.ip(), pool.spec()),
+                                            RequestValidator.requested(request.ip(), pool.spec()),
                                             request.type(),
                                             ttl,
                                             attachment),
@@ -252,10 +252,10 @@ public final class AllocationService {
     public CompletableFuture<Renewed> renew(Requests.Renew request, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
             Identity given = identity(request.subscriber(), request.duid(), request.iaid());
-            String poolId = RequestRules.pool("pool_id", request.poolId());
-            long ttl = RequestRules.ttl(request.ttlSeconds(), null);
-            int generation = RequestRules.generation(request.generation());
-            Attachment attachment = RequestRules.attachment(request.gateway(), request.circuit());
+            String poolId = RequestValidator.pool("pool_id", request.poolId());
+            long ttl = RequestValidator.ttl(request.ttlSeconds(), null);
+            int generation = RequestValidator.generation(request.generation());
+            Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
             Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
             long commandId = ids.ofHolding("renew", poolId, given, idempotency.requestId());
             return update(
@@ -276,7 +276,7 @@ public final class AllocationService {
 
     /** Command ids derive from the caller's spelling of the identity, because a retry may resolve to another one. */
     private Identity identity(String subscriber, String duid, int iaid) {
-        return RequestRules.identity(subscriber, duid, iaid, router.featureLevel());
+        return RequestValidator.identity(subscriber, duid, iaid, router.featureLevel());
     }
 
     /** Runs a confirm or a renewal with the stored identity and, if the id names one, the pool group. */
@@ -291,8 +291,8 @@ public final class AllocationService {
                 .thenApply(renewed -> renewed.requestedAs(given.subscriber()));
     }
 
-    private static GroupCalls.Ids renewalIds(Idempotency idempotency, long commandId) {
-        return new GroupCalls.Ids(idempotency, commandId, CommandIds.after(commandId), false);
+    private static PoolGroupCalls.Ids renewalIds(Idempotency idempotency, long commandId) {
+        return new PoolGroupCalls.Ids(idempotency, commandId, CommandIds.after(commandId), false);
     }
 
     private CompletableFuture<Renewed> renewed(
@@ -325,9 +325,9 @@ public final class AllocationService {
             Requests.Release request, boolean isDecline, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
             Identity given = identity(request.subscriber(), request.duid(), request.iaid());
-            String poolId = RequestRules.pool("pool_id", request.poolId());
-            int generation = RequestRules.generation(request.generation());
-            String gateway = RequestRules.gateway(request.gateway());
+            String poolId = RequestValidator.pool("pool_id", request.poolId());
+            int generation = RequestValidator.generation(request.generation());
+            String gateway = RequestValidator.gateway(request.gateway());
             Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
             String requestId = idempotency.requestId();
             String kind = isDecline ? "decline" : "release";
@@ -340,7 +340,7 @@ public final class AllocationService {
                                     owner,
                                     request,
                                     isDecline,
-                                    new GroupCalls.Ids(
+                                    new PoolGroupCalls.Ids(
                                             idempotency,
                                             commandId,
                                             ids.of("seat to " + kind, given.subscriber(), requestId),
@@ -360,7 +360,7 @@ public final class AllocationService {
 
     private static Command ending(
             PoolEntry pool, Identity owner, String ip, int generation, String gateway, boolean isDecline) {
-        Prefix prefix = RequestRules.requested(ip, pool.spec());
+        Prefix prefix = RequestValidator.requested(ip, pool.spec());
         return isDecline
                 ? new Command.Decline(pool.instance(), owner, prefix, generation, gateway)
                 : new Command.Release(pool.instance(), owner, prefix, generation, gateway);
@@ -381,7 +381,7 @@ public final class AllocationService {
     public CompletableFuture<List<Renewed>> renewAll(
             String subscriber, @Nullable String poolId, long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
-            long ttl = RequestRules.ttl(ttlSeconds, null);
+            long ttl = RequestValidator.ttl(ttlSeconds, null);
             return held("renew all", subscriber, poolId, all -> confirmed(all, poolId), idempotency, deadlineNanos)
                     .thenCompose(allocations -> each(
                             allocations,
@@ -410,7 +410,7 @@ public final class AllocationService {
     public CompletableFuture<Released> releaseAll(
             String subscriber, @Nullable String poolId, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> held("release all", subscriber, poolId, all -> all, idempotency, deadlineNanos)
-                .thenCompose(allocations -> Parts.all(allocations.stream()
+                .thenCompose(allocations -> MultiSegmentChange.all(allocations.stream()
                         .map(held -> orGone(commands.submit(
                                 held.poolId(),
                                 ids.ofHolding("release all", held.poolId(), held.owner(), idempotency.requestId()),
@@ -449,8 +449,8 @@ public final class AllocationService {
             UnaryOperator<List<Allocation>> select,
             Idempotency idempotency,
             long deadlineNanos) {
-        String id = RequestRules.subscriber(subscriber);
-        String pool = poolId == null ? null : RequestRules.pool("pool_id", poolId);
+        String id = RequestValidator.subscriber(subscriber);
+        String pool = poolId == null ? null : RequestValidator.pool("pool_id", poolId);
         long pinId = ids.of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());
         return lookups.bySubscriber(id, pool, OWNERS, deadlineNanos).thenCompose(answer -> {
             List<Allocation> selected = select.apply(answer.allocations());
@@ -507,13 +507,13 @@ public final class AllocationService {
         meters.allocateTimes().answered(nanos);
     }
 
-    private static Holding one(PoolCommands.Done done) {
-        return new Holding(done.outcome().allocations().get(0), done.pool());
+    private static AllocationView one(PoolCommands.Done done) {
+        return new AllocationView(done.outcome().allocations().get(0), done.pool());
     }
 
-    private static List<Holding> all(PoolCommands.Done done) {
+    private static List<AllocationView> all(PoolCommands.Done done) {
         return done.outcome().allocations().stream()
-                .map(allocation -> new Holding(allocation, done.pool()))
+                .map(allocation -> new AllocationView(allocation, done.pool()))
                 .toList();
     }
 

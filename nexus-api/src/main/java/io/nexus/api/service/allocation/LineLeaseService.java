@@ -4,9 +4,9 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.pool.PoolCommands;
@@ -42,8 +42,8 @@ public final class LineLeaseService {
     private static final Logger LOG = LoggerFactory.getLogger(LineLeaseService.class);
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-    private final GroupPorts ports;
-    private final GroupCalls groupCalls;
+    private final PoolGroupAccess ports;
+    private final PoolGroupCalls groupCalls;
     private final Meters meters;
     private final AllocationMeter allocationMeter;
 
@@ -52,7 +52,7 @@ public final class LineLeaseService {
         void measure(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown);
     }
 
-    LineLeaseService(GroupPorts ports, GroupCalls groupCalls, Meters meters, AllocationMeter allocationMeter) {
+    LineLeaseService(PoolGroupAccess ports, PoolGroupCalls groupCalls, Meters meters, AllocationMeter allocationMeter) {
         this.ports = ports;
         this.groupCalls = groupCalls;
         this.meters = meters;
@@ -116,9 +116,9 @@ public final class LineLeaseService {
     private CompletableFuture<Granted> login(
             Request request, Optional<GroupEntry> group, Iterator<Identity> identities, long deadlineNanos) {
         Identity owner = identities.next();
-        GroupWish wish = new GroupWish(
+        AllocationSpec wish = new AllocationSpec(
                 owner,
-                RequestRules.mac(request.mac),
+                RequestValidator.mac(request.mac),
                 request.ip,
                 null,
                 request.attempt.leaseSeconds(),
@@ -133,10 +133,10 @@ public final class LineLeaseService {
                 : ports.commands()
                         .submit(request.poolId, wish.commandId(), wish::command, deadlineNanos)
                         .thenApply(done -> new Granted(
-                                new Holding(done.outcome().allocations().get(0), done.pool()),
+                                new AllocationView(done.outcome().allocations().get(0), done.pool()),
                                 done.outcome().changed(),
                                 done.token()));
-        return GroupPorts.either(granted, CompletableFuture::completedFuture, problem -> {
+        return PoolGroupAccess.either(granted, CompletableFuture::completedFuture, problem -> {
             if (problem.reason() != Reason.VERSION_MISMATCH) {
                 throw problem.exception();
             }
@@ -155,7 +155,7 @@ public final class LineLeaseService {
     /** Returns the command's outcome, or nothing if the pool has been deleted. */
     public CompletableFuture<Optional<Outcome>> submit(
             String poolId, Function<PoolEntry, SessionCommand> command, long deadlineNanos) {
-        return GroupPorts.either(
+        return PoolGroupAccess.either(
                 AllocationService.guarded(
                         () -> ports.commands().submit(poolId, ports.ids().next(), command::apply, deadlineNanos)),
                 done -> CompletableFuture.completedFuture(Optional.of(done.decided())),

@@ -54,7 +54,7 @@ public interface PoolDirectory {
     }
 
     /** How many allocations begin. */
-    PoolPace pace();
+    AllocationRateTracker pace();
 
     /**
      * @param size units that can be handed out: all less network, broadcast, gateway and exclusions

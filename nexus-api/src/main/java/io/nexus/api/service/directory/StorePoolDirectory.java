@@ -52,8 +52,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Map<Integer, PoolEntry> placed = new ConcurrentHashMap<>();
     private final PoolMap map = new PoolMap();
     private final CatalogueDirectory further = new CatalogueDirectory();
-    private final PoolRates rates = new PoolRates();
-    private final PoolPace pace = new PoolPace(System::nanoTime);
+    private final PoolFillRates rates = new PoolFillRates();
+    private final AllocationRateTracker pace = new AllocationRateTracker(System::nanoTime);
     private volatile CrossingListener crossings = (pool, from, to, use) -> {};
 
     /** @param segments number of segments, without the meta group */
@@ -162,7 +162,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
-    public PoolPace pace() {
+    public AllocationRateTracker pace() {
         return pace;
     }
 

@@ -3,24 +3,24 @@ package io.nexus.api.service.lookup;
 import static io.nexus.api.service.allocation.AllocationService.guarded;
 
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.cluster.LeadershipProof;
+import io.nexus.api.cluster.LeadershipCheck;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.history.PastLookups;
+import io.nexus.api.service.history.HistoryLookup;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
-import io.nexus.api.service.read.ConfirmedReader;
-import io.nexus.api.service.read.Inquiry;
-import io.nexus.api.service.read.LevelCopies;
-import io.nexus.api.service.read.LevelReader;
-import io.nexus.api.service.read.OwnCopies;
-import io.nexus.api.service.read.OwnerReads;
-import io.nexus.api.service.read.SharedLevel;
-import io.nexus.api.service.read.StepWaiters;
+import io.nexus.api.service.read.LinearizableReader;
+import io.nexus.api.service.read.LookupQuery;
+import io.nexus.api.service.read.ReadBarrier;
+import io.nexus.api.service.read.BarrierReader;
+import io.nexus.api.service.read.LocalReplicas;
+import io.nexus.api.service.read.LeaderReads;
+import io.nexus.api.service.read.ReadBarrierBatcher;
+import io.nexus.api.service.read.PositionWaiters;
 import io.nexus.api.service.read.StoreReader;
-import io.nexus.api.service.read.TokenRules;
+import io.nexus.api.service.read.ConsistencyTokenValidator;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.PoolEntry;
@@ -59,13 +59,13 @@ public final class LocalLookups implements Lookups {
     private final Sources sources;
     private final Executor executor;
     private final StoreReader reader;
-    private final OwnCopies copies;
+    private final LocalReplicas copies;
     private final UnitReader unitReader;
-    private final OwnerReads owners;
-    private final LevelCopies levelCopies;
-    private final SharedLevel sharedLevel;
-    private final LevelReader level;
-    private final PastLookups past;
+    private final LeaderReads owners;
+    private final ReadBarrier levelCopies;
+    private final ReadBarrierBatcher sharedLevel;
+    private final BarrierReader level;
+    private final HistoryLookup past;
     private volatile @Nullable Planned planned;
 
     /** The segments of a plan, so that not every lookup counts them. */
@@ -79,10 +79,10 @@ public final class LocalLookups implements Lookups {
     public record Sources(
             NodeStore store,
             PoolDirectory directory,
-            StepWaiters waiters,
+            PositionWaiters waiters,
             ClusterView cluster,
-            GroupView groups,
-            LeadershipProof proof,
+            RaftGroupView groups,
+            LeadershipCheck proof,
             Peers peers,
             IntPredicate intact) {}
 
@@ -91,26 +91,26 @@ public final class LocalLookups implements Lookups {
         this.sources = sources;
         this.executor = executor;
         this.reader = new StoreReader(sources.store, sources.directory);
-        this.copies = new OwnCopies(sources, reader);
+        this.copies = new LocalReplicas(sources, reader);
         this.unitReader = new UnitReader(sources.store, sources.directory);
-        ConfirmedReader self = new ConfirmedReader(reader, sources.groups, sources.proof, executor);
-        this.owners = new OwnerReads(
+        LinearizableReader self = new LinearizableReader(reader, sources.groups, sources.proof, executor);
+        this.owners = new LeaderReads(
                 sources.peers,
                 sources.groups,
                 self,
                 () -> sources.cluster.plan().clusterId(),
                 executor);
-        this.levelCopies = new LevelCopies(sources, copies, owners, executor);
-        this.sharedLevel = new SharedLevel(levelCopies::soon);
-        this.level = new LevelReader(copies, levelCopies, executor);
-        this.past = new PastLookups(sources, copies, level, executor);
+        this.levelCopies = new ReadBarrier(sources, copies, owners, executor);
+        this.sharedLevel = new ReadBarrierBatcher(levelCopies::soon);
+        this.level = new BarrierReader(copies, levelCopies, executor);
+        this.past = new HistoryLookup(sources, copies, level, executor);
     }
 
     @Override
     public CompletableFuture<Answer> bySubscriber(
             String subscriber, @Nullable String poolId, Demand demand, long deadlineNanos) {
         @Nullable PoolEntry pool = poolId == null ? null : sources.directory.byId(poolId);
-        return look(Inquiry.byAnySpelling(subscriber, poolId), pool, demand, deadlineNanos);
+        return look(LookupQuery.byAnySpelling(subscriber, poolId), pool, demand, deadlineNanos);
     }
 
     @Override
@@ -120,7 +120,7 @@ public final class LocalLookups implements Lookups {
                 .filter(Objects::nonNull)
                 .map(PoolEntry::segment)
                 .collect(Collectors.toCollection(TreeSet::new));
-        Inquiry inquiry = Inquiry.byAnySpelling(subscriber, null);
+        LookupQuery inquiry = LookupQuery.byAnySpelling(subscriber, null);
         Answer found = run(new LookupRun.Question(inquiry, concerned, segments(), Demand.LOCAL, System.nanoTime()))
                 .atHand();
         return Optional.ofNullable(found)
@@ -135,14 +135,14 @@ public final class LocalLookups implements Lookups {
     @Override
     public CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadlineNanos) {
         @Nullable PoolEntry pool = sources.directory.containing(space, address);
-        return look(Inquiry.byAddress(space, address), pool, demand, deadlineNanos);
+        return look(LookupQuery.byAddress(space, address), pool, demand, deadlineNanos);
     }
 
     @Override
     public CompletableFuture<Answer> known(String subscriber) {
         Set<Integer> all = segments();
         LookupRun run = run(new LookupRun.Question(
-                Inquiry.bySubscriber(subscriber, null), all, all, Demand.LOCAL, System.nanoTime()));
+                LookupQuery.bySubscriber(subscriber, null), all, all, Demand.LOCAL, System.nanoTime()));
         return here(run::known);
     }
 
@@ -162,7 +162,7 @@ public final class LocalLookups implements Lookups {
     @Override
     public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
         return guarded(() -> {
-            TokenRules.requireSegment(demand.token(), sources.cluster.plan());
+            ConsistencyTokenValidator.requireSegment(demand.token(), sources.cluster.plan());
             return past.ask(question, demand, deadlineNanos);
         });
     }
@@ -171,7 +171,7 @@ public final class LocalLookups implements Lookups {
     public CompletableFuture<Map<Integer, Long>> level(
             Demand demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
         return guarded(() -> {
-            TokenRules.requireSegment(demand.token(), sources.cluster.plan());
+            ConsistencyTokenValidator.requireSegment(demand.token(), sources.cluster.plan());
             return levelCopies.demanded(demand, segments, Map.of(), deadlineNanos);
         });
     }
@@ -183,7 +183,7 @@ public final class LocalLookups implements Lookups {
             return pool == null ? CATALOGUE : Set.of(pool.segment());
         };
         return explain(
-                Inquiry.byAddress(space, address),
+                LookupQuery.byAddress(space, address),
                 concerned,
                 () -> unitReader.byAddress(space, address),
                 deadlineNanos);
@@ -192,14 +192,14 @@ public final class LocalLookups implements Lookups {
     @Override
     public CompletableFuture<Explanation> explain(String subscriber, long deadlineNanos) {
         return explain(
-                Inquiry.bySubscriber(subscriber, null),
+                LookupQuery.bySubscriber(subscriber, null),
                 this::segments,
                 () -> unitReader.bySubscriber(subscriber),
                 deadlineNanos);
     }
 
     private CompletableFuture<Explanation> explain(
-            Inquiry inquiry, Supplier<Set<Integer>> concerned, Supplier<List<UnitView>> reading, long deadlineNanos) {
+            LookupQuery inquiry, Supplier<Set<Integer>> concerned, Supplier<List<UnitView>> reading, long deadlineNanos) {
         return level.read(inquiry, Demand.LOCAL, concerned, reading, deadlineNanos)
                 .thenApply(found -> new Explanation(found.read(), found.asOf()));
     }
@@ -237,12 +237,12 @@ public final class LocalLookups implements Lookups {
     }
 
     private CompletableFuture<Answer> look(
-            Inquiry inquiry, @Nullable PoolEntry pool, Demand demand, long deadlineNanos) {
+            LookupQuery inquiry, @Nullable PoolEntry pool, Demand demand, long deadlineNanos) {
         Set<Integer> all = segments();
         Token token = demand.token();
         Set<Integer> concerned = pool == null ? all : Set.of(pool.segment());
         return guarded(() -> {
-            TokenRules.requireSegment(token, sources.cluster.plan());
+            ConsistencyTokenValidator.requireSegment(token, sources.cluster.plan());
             return run(new LookupRun.Question(inquiry.reflecting(token), concerned, all, demand, deadlineNanos))
                     .answer();
         });

@@ -3,16 +3,16 @@ package io.nexus.api.service.lookup;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.lookup.Lookups.Answer;
 import io.nexus.api.service.lookup.Lookups.Demand;
-import io.nexus.api.service.read.ConfirmedReader.Word;
-import io.nexus.api.service.read.CopyAges;
-import io.nexus.api.service.read.Gathered;
-import io.nexus.api.service.read.Gathered.Part;
-import io.nexus.api.service.read.Inquiry;
-import io.nexus.api.service.read.OwnCopies;
-import io.nexus.api.service.read.OwnerReads;
-import io.nexus.api.service.read.SharedLevel;
+import io.nexus.api.service.read.LinearizableReader.Word;
+import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.service.read.PartialLookupResult;
+import io.nexus.api.service.read.PartialLookupResult.Part;
+import io.nexus.api.service.read.LookupQuery;
+import io.nexus.api.service.read.LocalReplicas;
+import io.nexus.api.service.read.LeaderReads;
+import io.nexus.api.service.read.ReadBarrierBatcher;
 import io.nexus.api.service.read.StoreReader;
-import io.nexus.api.service.read.TokenRules;
+import io.nexus.api.service.read.ConsistencyTokenValidator;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
@@ -47,10 +47,10 @@ public final class LookupRun {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final LocalLookups.Sources sources;
-    private final OwnCopies copies;
+    private final LocalReplicas copies;
     private final StoreReader reader;
-    private final OwnerReads owners;
-    private final SharedLevel level;
+    private final LeaderReads owners;
+    private final ReadBarrierBatcher level;
     private final Executor executor;
     private final Question question;
     private final Demand demand;
@@ -61,14 +61,14 @@ public final class LookupRun {
      * @param concerned segments in which the answer may be, as far as this node knows
      * @param all segments in which it may be whatever this node knows
      */
-    record Question(Inquiry inquiry, Set<Integer> concerned, Set<Integer> all, Demand demand, long deadlineNanos) {}
+    record Question(LookupQuery inquiry, Set<Integer> concerned, Set<Integer> all, Demand demand, long deadlineNanos) {}
 
     LookupRun(
             LocalLookups.Sources sources,
-            OwnCopies copies,
+            LocalReplicas copies,
             StoreReader reader,
-            OwnerReads owners,
-            SharedLevel level,
+            LeaderReads owners,
+            ReadBarrierBatcher level,
             Executor executor,
             Question question) {
         this.sources = sources;
@@ -103,15 +103,15 @@ public final class LookupRun {
         if (!isIntact()) {
             return null;
         }
-        Gathered found = readHere(question.concerned, reader::readCached);
+        PartialLookupResult found = readHere(question.concerned, reader::readCached);
         return found.foundAny() ? found.answer(System.nanoTime()) : null;
     }
 
     private @Nullable Answer anywhereAtHand() {
-        OwnCopies.Moment moment = copies.moment(question.all); // before the rows: they are at least of then
+        LocalReplicas.Moment moment = copies.moment(question.all); // before the rows: they are at least of then
         Map<Integer, List<Allocation>> rows =
                 moment.intact() ? reader.readCached(question.inquiry, question.all) : Map.of();
-        return rows.isEmpty() ? null : Gathered.answer(rows.values(), moment.asOf());
+        return rows.isEmpty() ? null : PartialLookupResult.answer(rows.values(), moment.asOf());
     }
 
     private CompletableFuture<Answer> answerFurther() {
@@ -133,7 +133,7 @@ public final class LookupRun {
 
     private CompletableFuture<Answer> afterWaiting(Token token, Coverage coverage) {
         if (coverage == Coverage.LOST) {
-            return CompletableFuture.failedFuture(TokenRules.lost(token));
+            return CompletableFuture.failedFuture(ConsistencyTokenValidator.lost(token));
         }
         Set<Integer> ask = new TreeSet<>(demand.owner() ? question.concerned : Set.of());
         if (coverage != Coverage.SATISFIED) {
@@ -145,7 +145,7 @@ public final class LookupRun {
     /** @param demanded segments for which this node's word is not enough, however good its copy */
     private CompletableFuture<Answer> read(Set<Integer> demanded) {
         if (demanded.isEmpty() && isIntact()) {
-            Gathered local = readHere(question.concerned);
+            PartialLookupResult local = readHere(question.concerned);
             boolean isEnough = local.foundAny() || demand.strict();
             return isEnough || question.deadlineNanos - System.nanoTime() < LEVEL_NANOS ? complete(local) : onceLevel();
         }
@@ -153,11 +153,11 @@ public final class LookupRun {
         question.concerned.stream().filter(segment -> !copies.intact(segment)).forEach(ask::add);
         Set<Integer> here = new TreeSet<>(question.concerned);
         here.removeAll(ask);
-        Gathered local = readHere(here);
+        PartialLookupResult local = readHere(here);
         if (ask.isEmpty()) {
             return complete(local);
         }
-        Gathered doubtful = demand.strict() ? Gathered.NOTHING : readHere(question.concerned);
+        PartialLookupResult doubtful = demand.strict() ? PartialLookupResult.NOTHING : readHere(question.concerned);
         return ask(local, ask, demand.strict() && !demand.owner(), doubtful.foundAny() ? DOUBT_NANOS : Long.MAX_VALUE)
                 .handle((gathered, failure) -> {
                     if (gathered != null) {
@@ -180,7 +180,7 @@ public final class LookupRun {
 
     private CompletableFuture<Answer> readLevel(Map<Integer, Long> since) {
         if (isIntact()) {
-            Gathered again = readHere(question.concerned);
+            PartialLookupResult again = readHere(question.concerned);
             boolean isOpen = since.keySet().stream().anyMatch(segment -> reader.poolOpen(question.inquiry, segment));
             if (isIntact()) { // also by now
                 return complete(again.level(since, isOpen));
@@ -194,7 +194,7 @@ public final class LookupRun {
     }
 
     /** Answers if what was gathered is enough, else asks for what is open. Each round confirms at least one segment. */
-    private CompletableFuture<Answer> complete(Gathered gathered) {
+    private CompletableFuture<Answer> complete(PartialLookupResult gathered) {
         long now = System.nanoTime();
         long bound = demand.maxStalenessMillis();
         Set<Integer> tooOld = bound == 0 ? Set.of() : gathered.olderThan(bound, now);
@@ -205,7 +205,7 @@ public final class LookupRun {
     }
 
     /** Whose word is missing for "there is none". A pool may have ended, and another segment taken its place. */
-    private Set<Integer> unasked(Gathered gathered) {
+    private Set<Integer> unasked(PartialLookupResult gathered) {
         Set<Integer> unasked = new TreeSet<>(question.concerned);
         unasked.removeAll(gathered.confirmed());
         if (unasked.isEmpty() && !gathered.poolOpen()) {
@@ -213,21 +213,21 @@ public final class LookupRun {
             unasked.addAll(question.all);
             unasked.addAll(isListKnown ? reader.segments() : Set.of());
             unasked.removeAll(gathered.confirmed());
-            if (unasked.isEmpty() && !isListKnown && CopyAges.isCatalogueOld(sources.cluster())) {
+            if (unasked.isEmpty() && !isListKnown && ReplicaFreshness.isCatalogueOld(sources.cluster())) {
                 unasked.add(META); // there may be a segment that this node has not heard of
             }
         }
         return unasked;
     }
 
-    private CompletableFuture<Gathered> ask(Gathered before, Set<Integer> segments, boolean stale, long patience) {
+    private CompletableFuture<PartialLookupResult> ask(PartialLookupResult before, Set<Integer> segments, boolean stale, long patience) {
         long now = System.nanoTime();
         long deadline = now + Math.min(question.deadlineNanos - now, patience);
         Reason otherwise = stale ? Reason.STALE_READ : Reason.OWNER_UNREACHABLE;
-        return owners.ask(new OwnerReads.Question(question.inquiry, otherwise, deadline), segments)
+        return owners.ask(new LeaderReads.Question(question.inquiry, otherwise, deadline), segments)
                 .thenCompose(this::withCatalogue)
                 .thenApply(words -> {
-                    words.forEach(word -> TokenRules.requireWrite(demand.token(), word));
+                    words.forEach(word -> ConsistencyTokenValidator.requireWrite(demand.token(), word));
                     return before.with(words, now);
                 });
     }
@@ -259,12 +259,12 @@ public final class LookupRun {
 
     /* --------------- this node's copies --------------- */
 
-    private Gathered readHere(Set<Integer> segments) {
+    private PartialLookupResult readHere(Set<Integer> segments) {
         return readHere(segments, reader::read);
     }
 
-    private Gathered readHere(
-            Set<Integer> segments, BiFunction<Inquiry, Set<Integer>, Map<Integer, List<Allocation>>> read) {
+    private PartialLookupResult readHere(
+            Set<Integer> segments, BiFunction<LookupQuery, Set<Integer>, Map<Integer, List<Allocation>>> read) {
         boolean isPatient = !demand.strict();
         List<Part> parts = new ArrayList<>(segments.size());
         for (int segment : segments) { // before the rows: they are at least of then
@@ -274,6 +274,6 @@ public final class LookupRun {
         if (!rows.isEmpty()) {
             parts.replaceAll(part -> part.having(rows.getOrDefault(part.segment(), List.of())));
         }
-        return Gathered.here(parts);
+        return PartialLookupResult.here(parts);
     }
 }

@@ -3,14 +3,14 @@ package io.nexus.api.service.lookup;
 import static io.nexus.api.service.allocation.AllocationService.guarded;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.Holding;
-import io.nexus.api.service.Outlook;
-import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.DryRunResult;
+import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.history.ReservedTime;
-import io.nexus.api.service.history.Tenure;
+import io.nexus.api.service.history.ReservationPeriod;
+import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
 import io.nexus.statemachine.model.AddressText;
@@ -29,14 +29,14 @@ public final class LookupService {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Lookups lookups;
-    private final GroupLookups grouped;
+    private final PoolGroupLookups grouped;
     private final PoolDirectory directory;
     private final String selfId;
 
     /** @param selfId this node's id, told with each answer */
-    public LookupService(Lookups lookups, GroupFinder groups, PoolDirectory directory, String selfId) {
+    public LookupService(Lookups lookups, PoolGroupFinder groups, PoolDirectory directory, String selfId) {
         this.lookups = lookups;
-        this.grouped = new GroupLookups(lookups, groups);
+        this.grouped = new PoolGroupLookups(lookups, groups);
         this.directory = directory;
         this.selfId = selfId;
     }
@@ -46,7 +46,7 @@ public final class LookupService {
      *
      * @param holdings IPv4 before IPv6, newest first; empty only if every owner concerned agreed
      */
-    public record Found(List<Holding> holdings, List<Lookups.AsOf> asOf, String answeredBy) {
+    public record Found(List<AllocationView> holdings, List<Lookups.AsOf> asOf, String answeredBy) {
         /** The answer is at most this old, in milliseconds; -1: unknown. */
         public long stalenessMillis() {
             return Lookups.AsOf.stalenessMillis(asOf);
@@ -73,16 +73,16 @@ public final class LookupService {
             String subscriber, @Nullable String poolId, Requests.Freshness freshness, long deadlineNanos) {
         boolean isFilling = isFilling(poolId); // as of before it is looked for
         return guarded(() -> grouped.bySubscriber(
-                        RequestRules.subscriber(subscriber),
-                        poolId == null ? null : RequestRules.pool("pool_id", poolId),
-                        RequestRules.demand(freshness),
+                        RequestValidator.subscriber(subscriber),
+                        poolId == null ? null : RequestValidator.pool("pool_id", poolId),
+                        RequestValidator.demand(freshness),
                         deadlineNanos))
                 .thenApply(answer -> found(answer, isFilling).requestedAs(subscriber));
     }
 
     /** What the subscriber holds as far as this node knows: no owner is waited for, also where nothing is found. */
-    public CompletableFuture<List<Holding>> known(String subscriber) {
-        return guarded(() -> lookups.known(RequestRules.subscriber(subscriber))).thenApply(this::holdings);
+    public CompletableFuture<List<AllocationView>> known(String subscriber) {
+        return guarded(() -> lookups.known(RequestValidator.subscriber(subscriber))).thenApply(this::holdings);
     }
 
     /**
@@ -95,9 +95,9 @@ public final class LookupService {
             String ip, String space, Requests.Freshness freshness, long deadlineNanos) {
         boolean isFilling = isFilling(space, ip);
         return guarded(() -> lookups.byAddress(
-                        RequestRules.space(space),
-                        RequestRules.address(ip),
-                        RequestRules.demand(freshness),
+                        RequestValidator.space(space),
+                        RequestValidator.address(ip),
+                        RequestValidator.demand(freshness),
                         deadlineNanos))
                 .thenApply(answer -> {
                     if (answer.allocations().isEmpty()) {
@@ -121,8 +121,8 @@ public final class LookupService {
      * @param knownFromMillis what ended before is not kept any more; 0: nothing was there to forget
      */
     public record WhoHad(
-            List<Tenure> tenures,
-            List<ReservedTime> reservations,
+            List<HistoryEntry> tenures,
+            List<ReservationPeriod> reservations,
             boolean truncated,
             List<Lookups.AsOf> asOf,
             String answeredBy,
@@ -133,7 +133,7 @@ public final class LookupService {
      * nobody is known to have had it, and the owner may know somebody.
      */
     public CompletableFuture<WhoHad> whoHad(Requests.Past past, Requests.Freshness freshness, long deadlineNanos) {
-        return guarded(() -> lookups.past(RequestRules.past(past), RequestRules.demand(freshness), deadlineNanos))
+        return guarded(() -> lookups.past(RequestValidator.past(past), RequestValidator.demand(freshness), deadlineNanos))
                 .thenApply(found -> new WhoHad(
                         found.tenures(),
                         found.reservations(),
@@ -149,9 +149,9 @@ public final class LookupService {
      * @param units empty: no pool has the address, or the subscriber has nothing and no right to anything
      * @param outlooks for a subscriber in a pool: what it would be given there now
      */
-    public record Explained(List<UnitView> units, List<Outlook> outlooks, List<Lookups.AsOf> asOf, String answeredBy) {
+    public record Explained(List<UnitView> units, List<DryRunResult> outlooks, List<Lookups.AsOf> asOf, String answeredBy) {
         /** Only of the pools that these are about. */
-        public Explained with(List<Outlook> further) {
+        public Explained with(List<DryRunResult> further) {
             List<UnitView> there = units.stream()
                     .filter(unit -> further.stream()
                             .anyMatch(outlook -> outlook.poolId().equals(unit.poolId())))
@@ -166,7 +166,7 @@ public final class LookupService {
      * @param space empty: the default space
      */
     public CompletableFuture<Explained> explainAddress(String ip, String space, long deadlineNanos) {
-        return guarded(() -> lookups.explain(RequestRules.space(space), RequestRules.address(ip), deadlineNanos))
+        return guarded(() -> lookups.explain(RequestValidator.space(space), RequestValidator.address(ip), deadlineNanos))
                 .thenApply(found -> {
                     if (found.units().isEmpty()) {
                         requireNarrow(ip, space);
@@ -176,7 +176,7 @@ public final class LookupService {
     }
 
     public CompletableFuture<Explained> explainSubscriber(String subscriber, long deadlineNanos) {
-        return guarded(() -> lookups.explain(RequestRules.subscriber(subscriber), deadlineNanos))
+        return guarded(() -> lookups.explain(RequestValidator.subscriber(subscriber), deadlineNanos))
                 .thenApply(this::explained);
     }
 
@@ -187,7 +187,7 @@ public final class LookupService {
     /** What is reserved in a pool. */
     public CompletableFuture<List<UnitReader.Reservation>> reservations(String poolId) {
         return guarded(() -> {
-            PoolEntry pool = directory.byId(RequestRules.pool("pool_id", poolId));
+            PoolEntry pool = directory.byId(RequestValidator.pool("pool_id", poolId));
             if (pool == null) {
                 throw new Problem(Reason.NO_SUCH_POOL, "there is no pool " + poolId, "pool_id", null).exception();
             }
@@ -213,8 +213,8 @@ public final class LookupService {
 
     /** Of what was not found, by the pools that this node knows now that the owners were asked. */
     private void requireNarrow(String ip, String space) {
-        Prefix asked = RequestRules.address(ip);
-        String spaceName = RequestRules.space(space);
+        Prefix asked = RequestValidator.address(ip);
+        String spaceName = RequestValidator.space(space);
         if (asked.isAddress()) {
             return;
         }
@@ -223,7 +223,7 @@ public final class LookupService {
             if (asked.length() < spec.unitLength()
                     && spec.space().equals(spaceName)
                     && spec.addresses().overlaps(asked)) {
-                throw RequestRules.tooWide(asked, spec);
+                throw RequestValidator.tooWide(asked, spec);
             }
         }
     }
@@ -240,9 +240,9 @@ public final class LookupService {
         return new Found(holdings(answer), answer.asOf(), selfId);
     }
 
-    private List<Holding> holdings(Lookups.Answer answer) {
+    private List<AllocationView> holdings(Lookups.Answer answer) {
         return answer.allocations().stream()
-                .map(allocation -> new Holding(allocation, directory.byInstance(allocation.instance())))
+                .map(allocation -> new AllocationView(allocation, directory.byInstance(allocation.instance())))
                 .toList();
     }
 }

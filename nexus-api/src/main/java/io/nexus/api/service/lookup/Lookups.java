@@ -2,8 +2,8 @@ package io.nexus.api.service.lookup;
 
 import io.nexus.api.replication.records.RecordAge;
 import io.nexus.api.replication.records.Records;
-import io.nexus.api.service.history.ReservedTime;
-import io.nexus.api.service.history.Tenure;
+import io.nexus.api.service.history.ReservationPeriod;
+import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
 import io.nexus.crdt.Token;
@@ -115,8 +115,8 @@ public interface Lookups {
      * @param truncated there were more
      */
     record PastAnswer(
-            List<Tenure> tenures,
-            List<ReservedTime> reservations,
+            List<HistoryEntry> tenures,
+            List<ReservationPeriod> reservations,
             boolean truncated,
             List<AsOf> asOf,
             long knownFromMillis) {}

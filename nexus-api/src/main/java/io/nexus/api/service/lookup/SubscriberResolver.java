@@ -2,7 +2,7 @@ package io.nexus.api.service.lookup;
 
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Allocation;
@@ -32,12 +32,12 @@ public final class SubscriberResolver {
     private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Lookups lookups;
-    private final GroupLookups grouped;
-    private final GroupFinder groups;
+    private final PoolGroupLookups grouped;
+    private final PoolGroupFinder groups;
 
-    public SubscriberResolver(Lookups lookups, GroupFinder groups) {
+    public SubscriberResolver(Lookups lookups, PoolGroupFinder groups) {
         this.lookups = lookups;
-        this.grouped = new GroupLookups(lookups, groups);
+        this.grouped = new PoolGroupLookups(lookups, groups);
         this.groups = groups;
     }
 

@@ -4,16 +4,16 @@ import static io.nexus.api.service.allocation.AllocationService.guarded;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.lookup.Lookups.Role;
-import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.CatalogueCommand.FindIsp;
@@ -48,12 +48,12 @@ public final class IspService {
     private static final int ANY = -1;
 
     private final CatalogueDirectory directory;
-    private final CopyAges ages;
+    private final ReplicaFreshness ages;
     private final CommandRouter router;
     private final CommandIds ids;
     private final CatalogueCalls catalogue;
 
-    public IspService(CatalogueDirectory directory, CopyAges ages, CommandRouter router, CommandIds ids) {
+    public IspService(CatalogueDirectory directory, ReplicaFreshness ages, CommandRouter router, CommandIds ids) {
         this.directory = directory;
         this.ages = ages;
         this.router = router;
@@ -150,7 +150,7 @@ public final class IspService {
     public CompletableFuture<Token> delete(
             String id, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
-            RequestRules.pool("id", id);
+            RequestValidator.pool("id", id);
             RemoveIsp command = new RemoveIsp(id, ifRevision == null ? ANY : ifRevision);
             return catalogue
                     .call("delete isp", id, idempotency, deadlineNanos, ifRevision)
@@ -164,12 +164,12 @@ public final class IspService {
 
     public CompletableFuture<Read> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         return guarded(() -> {
-            RequestRules.pool("id", id);
+            RequestValidator.pool("id", id);
             return ages.catalogueOnce(freshness, deadlineNanos).thenCompose(copies -> read(id, copies, deadlineNanos));
         });
     }
 
-    private CompletableFuture<Read> read(String id, CopyAges copies, long deadlineNanos) {
+    private CompletableFuture<Read> read(String id, ReplicaFreshness copies, long deadlineNanos) {
         AsOf here = copies.of(META);
         IspEntry known = directory.isp(id);
         if (known != null) {
@@ -233,7 +233,7 @@ public final class IspService {
         return given.equalsIgnoreCase(alternative);
     }
 
-    private static void refuse(Decided decided) {
+    private static void refuse(CommandResult decided) {
         if (decided.outcome() instanceof Outcome.Rejected rejected) {
             throw PoolCommands.problem(rejected);
         }

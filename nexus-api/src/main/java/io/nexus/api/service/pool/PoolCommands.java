@@ -2,7 +2,7 @@ package io.nexus.api.service.pool;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.directory.PoolFinder;
@@ -99,7 +99,7 @@ public final class PoolCommands {
     }
 
     /** The outcome, or that of the first attempt for a replay. Throws a {@code ProblemException} for a rejection. */
-    public static Outcome accepted(Decided decided) {
+    public static Outcome accepted(CommandResult decided) {
         Outcome outcome = Outcome.Replayed.unwrap(decided.outcome());
         if (outcome instanceof Outcome.Rejected rejected) {
             throw problem(rejected);
@@ -107,7 +107,7 @@ public final class PoolCommands {
         return outcome;
     }
 
-    public static boolean isReplay(Decided decided) {
+    public static boolean isReplay(CommandResult decided) {
         return decided.outcome() instanceof Outcome.Replayed;
     }
 

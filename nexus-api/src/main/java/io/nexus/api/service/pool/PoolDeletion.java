@@ -3,7 +3,7 @@ package io.nexus.api.service.pool;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CommandIds;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.CatalogueCommand.BeginRemoval;
@@ -119,13 +119,13 @@ final class PoolDeletion {
         return CompletableFuture.failedFuture(why.exception());
     }
 
-    private static Token token(Decided removed) {
+    private static Token token(CommandResult removed) {
         refuse(removed.outcome());
         return removed.token();
     }
 
     private CompletableFuture<Outcome> submit(int segment, Command command, long deadlineNanos) {
-        return router.submit(segment, ids.next(), command, deadlineNanos).thenApply(Decided::outcome);
+        return router.submit(segment, ids.next(), command, deadlineNanos).thenApply(CommandResult::outcome);
     }
 
     private static void refuse(Outcome outcome) {

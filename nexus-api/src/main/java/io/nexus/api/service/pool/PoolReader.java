@@ -1,13 +1,13 @@
 package io.nexus.api.service.pool;
 
-import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.pool.PoolService.PoolView;
-import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.ReplicaFreshness;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +30,7 @@ public final class PoolReader {
     /** @param asOf of the catalogue and of the pools' segments */
     public record PoolsSeen(List<PoolView> pools, List<AsOf> asOf) {
         private static PoolsSeen of(Map<Integer, AsOf> before, List<PoolView> pools) {
-            return new PoolsSeen(pools, CopyAges.pick(before, pools.stream()));
+            return new PoolsSeen(pools, ReplicaFreshness.pick(before, pools.stream()));
         }
     }
 
@@ -40,7 +40,7 @@ public final class PoolReader {
             Map<Integer, AsOf> before = pools.ages().now();
             return pools.get(id, deadlineNanos).thenApply(pool -> PoolsSeen.of(before, List.of(pool)));
         }
-        String known = RequestRules.pool("id", id);
+        String known = RequestValidator.pool("id", id);
         return once(List.of(known), freshness, deadlineNanos).thenApply(copies -> {
             Map<Integer, AsOf> before = copies.now();
             List<PoolView> found = pools.known(List.of(known));
@@ -72,16 +72,16 @@ public final class PoolReader {
     /** What is reserved in a pool; fails with NO_SUCH_POOL. */
     public CompletableFuture<ReservationsSeen> reservations(
             String poolId, Requests.Freshness freshness, long deadlineNanos) {
-        List<String> asked = List.of(RequestRules.pool("pool_id", poolId));
+        List<String> asked = List.of(RequestValidator.pool("pool_id", poolId));
         return once(asked, freshness, deadlineNanos).thenCompose(copies -> {
             Map<Integer, AsOf> before = copies.now();
             return lookups.reservations(poolId)
                     .thenApply(
-                            found -> new ReservationsSeen(found, CopyAges.pick(before, pools.known(asked).stream())));
+                            found -> new ReservationsSeen(found, ReplicaFreshness.pick(before, pools.known(asked).stream())));
         });
     }
 
-    private CompletableFuture<CopyAges> once(List<String> asked, Requests.Freshness freshness, long deadlineNanos) {
+    private CompletableFuture<ReplicaFreshness> once(List<String> asked, Requests.Freshness freshness, long deadlineNanos) {
         boolean isKnown = !pools.known(asked).isEmpty();
         return pools.ages().once(freshness, isKnown, () -> concerned(pools.known(asked)), deadlineNanos);
     }

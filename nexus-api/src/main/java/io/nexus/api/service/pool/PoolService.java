@@ -6,20 +6,20 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Timeline;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.allocation.GroupPorts;
+import io.nexus.api.service.allocation.PoolGroupAccess;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
-import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -50,13 +50,13 @@ public final class PoolService {
     private final PoolFinder finder;
     private final CommandRouter router;
     private final CommandIds ids;
-    private final CopyAges ages;
+    private final ReplicaFreshness ages;
     private final PoolCommands commands;
     private final CatalogueCalls catalogue;
     private final PoolDeletion deletion;
-    private final LonePools lone;
-    private final GatewayCheck gateways;
-    private final LeavingLeases leaving = new LeavingLeases();
+    private final SingleReplicaPools lone;
+    private final DefaultGatewayCheck gateways;
+    private final ShrinkLeaseTracker leaving = new ShrinkLeaseTracker();
 
     /**
      * @param ages of the copies that pools are read from
@@ -68,8 +68,8 @@ public final class PoolService {
             PoolFinder finder,
             CommandRouter router,
             CommandIds ids,
-            CopyAges ages,
-            LonePools lone,
+            ReplicaFreshness ages,
+            SingleReplicaPools lone,
             Lookups lookups) {
         this.directory = directory;
         this.finder = finder;
@@ -80,7 +80,7 @@ public final class PoolService {
         this.deletion = new PoolDeletion(commands, router, ids);
         this.catalogue = new CatalogueCalls(router, ids);
         this.lone = lone;
-        this.gateways = new GatewayCheck(lookups, commands, ids);
+        this.gateways = new DefaultGatewayCheck(lookups, commands, ids);
     }
 
     /**
@@ -91,7 +91,7 @@ public final class PoolService {
      * @param use as this node knows it; of a pool that is too new here: nothing allocated yet
      * @param forecast when it is full, as far as this node has watched it
      * @param filling it comes back from a backup, and gives nothing new yet
-     * @param lastEndMillis of a pool that shrinks: see {@link LeavingLeases#lastEndMillis}
+     * @param lastEndMillis of a pool that shrinks: see {@link ShrinkLeaseTracker#lastEndMillis}
      */
     public record PoolView(
             PoolEntry entry,
@@ -144,7 +144,7 @@ public final class PoolService {
     public CompletableFuture<CreatedPool> create(
             Requests.NewPool request, String node, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
-            PoolSpec spec = PoolRequestRules.spec(lone.asCounted(request));
+            PoolSpec spec = PoolRequestValidator.spec(lone.asCounted(request));
             requireFeatureLevel(spec);
             return catalogue
                     .call("create pool", spec.id(), idempotency, deadlineNanos, request.sorted(), node)
@@ -156,7 +156,7 @@ public final class PoolService {
     }
 
     /** Tells the pool's segment of the entry that the catalogue answered. A replay does too: the first attempt may have stopped before. */
-    private CompletableFuture<PoolView> open(Decided decided, long deadlineNanos) {
+    private CompletableFuture<PoolView> open(CommandResult decided, long deadlineNanos) {
         PoolEntry entry = Objects.requireNonNull(accepted(decided).pool(), "the catalogue answers the entry");
         boolean isReplay = PoolCommands.isReplay(decided);
         if (!isReplay) {
@@ -182,7 +182,7 @@ public final class PoolService {
     public CompletableFuture<ChangedPool> update(
             Requests.PoolChange change, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
-            String id = RequestRules.pool("id", change.body().id());
+            String id = RequestValidator.pool("id", change.body().id());
             CatalogueCalls.Call call = catalogue.call(
                     "update pool",
                     id,
@@ -206,10 +206,10 @@ public final class PoolService {
     private CompletableFuture<ChangedPool> update(
             Requests.PoolChange change, String id, CatalogueCalls.Call call, int attempts, long deadlineNanos) {
         return finder.ask("id", id, deadlineNanos).thenCompose(entry -> {
-            PoolSpec wanted = PoolChangeRules.changed(entry.spec(), change);
+            PoolSpec wanted = PoolUpdateValidator.changed(entry.spec(), change);
             requireFeatureLevel(wanted);
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
-            return GroupPorts.either(
+            return PoolGroupAccess.either(
                     gateways.whileFree(
                             entry,
                             wanted,
@@ -233,18 +233,18 @@ public final class PoolService {
         }
     }
 
-    private CompletableFuture<ChangedPool> changed(Decided decided, long deadlineNanos) {
+    private CompletableFuture<ChangedPool> changed(CommandResult decided, long deadlineNanos) {
         return open(decided, deadlineNanos).thenApply(view -> new ChangedPool(view, decided.token()));
     }
 
     /** How old are the copies that pools are read from; to be asked before they are. */
-    public CopyAges ages() {
+    public ReplicaFreshness ages() {
         return ages;
     }
 
     /** From this node's directory, so that gateways can start without any leader; else from the catalogue's owner. */
     public CompletableFuture<PoolView> get(String id, long deadlineNanos) {
-        return guarded(() -> finder.find("id", RequestRules.pool("id", id), deadlineNanos))
+        return guarded(() -> finder.find("id", RequestValidator.pool("id", id), deadlineNanos))
                 .thenApply(this::view);
     }
 
@@ -254,7 +254,7 @@ public final class PoolService {
      * @param space empty: all spaces
      */
     public List<PoolView> list(String space) {
-        String wanted = space.isEmpty() ? null : RequestRules.space(space);
+        String wanted = space.isEmpty() ? null : RequestValidator.space(space);
         return directory.all().stream()
                 .filter(entry -> wanted == null || entry.spec().space().equals(wanted))
                 .map(this::view)
@@ -297,7 +297,7 @@ public final class PoolService {
      * @param space empty: the default space
      */
     public Optional<PoolEntry> around(String space, Prefix prefix) {
-        return Optional.ofNullable(directory.containing(RequestRules.space(space), prefix));
+        return Optional.ofNullable(directory.containing(RequestValidator.space(space), prefix));
     }
 
     /**
@@ -312,7 +312,7 @@ public final class PoolService {
     /** The catalogue remembers which instance the first attempt found, so a retry never deletes a later pool of the same id. */
     public CompletableFuture<Token> delete(String id, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> catalogue
-                        .call("delete pool", RequestRules.pool("id", id), idempotency, deadlineNanos)
+                        .call("delete pool", RequestValidator.pool("id", id), idempotency, deadlineNanos)
                         .submit(new Command.FindPool(id)))
                 .thenApply(found -> {
                     if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
@@ -341,19 +341,19 @@ public final class PoolService {
 
     public CompletableFuture<Reserved> reserve(Requests.Reserve request, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
-            Claimant claimant = RequestRules.claimant(request);
+            Claimant claimant = RequestValidator.claimant(request);
             return commands.submitOnce(
-                            RequestRules.pool("pool_id", request.poolId()),
+                            RequestValidator.pool("pool_id", request.poolId()),
                             ids.of("reserve", request.poolId(), idempotency.requestId()),
                             idempotency,
                             pool -> new Command.Reserve(
-                                    pool.instance(), RequestRules.unit(request.ip(), pool.spec()), claimant),
+                                    pool.instance(), RequestValidator.unit(request.ip(), pool.spec()), claimant),
                             deadlineNanos,
                             request.ip(),
                             claimant)
                     .thenApply(done -> new Reserved(
                             new UnitReader.Reservation(
-                                    RequestRules.unit(request.ip(), done.pool().spec()), claimant),
+                                    RequestValidator.unit(request.ip(), done.pool().spec()), claimant),
                             done.outcome().changed(),
                             done.token()));
         });
@@ -367,10 +367,10 @@ public final class PoolService {
     public CompletableFuture<Unreserved> unreserve(
             String poolId, String ip, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> commands.submitOnce(
-                        RequestRules.pool("pool_id", poolId),
+                        RequestValidator.pool("pool_id", poolId),
                         ids.of("unreserve", poolId, idempotency.requestId()),
                         idempotency,
-                        pool -> new Command.Unreserve(pool.instance(), RequestRules.unit(ip, pool.spec())),
+                        pool -> new Command.Unreserve(pool.instance(), RequestValidator.unit(ip, pool.spec())),
                         deadlineNanos,
                         ip)
                 .thenApply(done -> new Unreserved(done.outcome().changed(), done.token())));
@@ -389,11 +389,11 @@ public final class PoolService {
     }
 
     /** Where it is written down until when pools that shrink have something in what they give up. */
-    public LeavingLeases leaving() {
+    public ShrinkLeaseTracker leaving() {
         return leaving;
     }
 
-    private static Outcome.Accepted accepted(Decided decided) {
+    private static Outcome.Accepted accepted(CommandResult decided) {
         return (Outcome.Accepted) PoolCommands.accepted(decided);
     }
 }

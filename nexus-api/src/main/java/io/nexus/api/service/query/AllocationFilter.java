@@ -1,7 +1,7 @@
 package io.nexus.api.service.query;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.RequestValidator;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +28,8 @@ public record AllocationFilter(@Nullable String poolId, String gateway, String c
                             WITHIN_SECONDS_MAX)
                     .exception();
         }
-        RequestRules.attachment(gateway, circuit);
-        String pool = poolId.isEmpty() ? null : RequestRules.pool("pool_id", poolId);
+        RequestValidator.attachment(gateway, circuit);
+        String pool = poolId.isEmpty() ? null : RequestValidator.pool("pool_id", poolId);
         return new AllocationFilter(pool, gateway, circuit, withinSeconds);
     }
 

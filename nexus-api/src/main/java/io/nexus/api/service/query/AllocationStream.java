@@ -3,7 +3,7 @@ package io.nexus.api.service.query;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.query.Queries.Listing;
-import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class AllocationStream implements AutoCloseable {
     private static final int PAGE = 500;
 
     private final Queries queries;
-    private final CopyAges copies;
+    private final ReplicaFreshness copies;
     private final AllocationFilter filter;
     private final List<AsOf> asOf;
     private final Runnable closed;
@@ -39,7 +39,7 @@ public final class AllocationStream implements AutoCloseable {
 
     AllocationStream(
             Queries queries,
-            CopyAges copies,
+            ReplicaFreshness copies,
             AllocationFilter filter,
             PageToken from,
             List<AsOf> asOf,

@@ -1,6 +1,6 @@
 package io.nexus.api.service.query;
 
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -46,7 +46,7 @@ final class PageReader {
      *
      * @param next null: there is no more
      */
-    record Page(List<Holding> holdings, @Nullable PageToken next, Set<Integer> segments) {}
+    record Page(List<AllocationView> holdings, @Nullable PageToken next, Set<Integer> segments) {}
 
     /**
      * At most so many, from a place on. Fewer, though there are more, where many do not fit.
@@ -54,7 +54,7 @@ final class PageReader {
      * @param pools in the order of their instances
      */
     Page read(List<PoolEntry> pools, PageToken from, int max) {
-        List<Holding> found = new ArrayList<>();
+        List<AllocationView> found = new ArrayList<>();
         Set<Integer> read = new TreeSet<>();
         int rowsLeft = ROWS_MAX;
         int poolsLeft = POOLS_MAX;
@@ -82,13 +82,13 @@ final class PageReader {
         private final PoolEntry pool;
         private final Rows rows;
         private final SegmentPool there;
-        private final List<Holding> found;
+        private final List<AllocationView> found;
         private final int max;
         private final int rowsMax;
         private int looked;
         private @Nullable PageToken next;
 
-        Scan(PoolEntry pool, Rows rows, List<Holding> found, int max, int rowsMax) {
+        Scan(PoolEntry pool, Rows rows, List<AllocationView> found, int max, int rowsMax) {
             this.pool = pool;
             this.rows = rows;
             this.there = new SegmentPool(rows, pool);
@@ -119,7 +119,7 @@ final class PageReader {
             if (mayFit && UnitRow.isAllocation(value)) {
                 AllocationRow row = AllocationRow.decode(value);
                 if (filter.wants(row, nowMillis) && cutoffs.of(row) == null) {
-                    found.add(new Holding(row.toAllocation(there.entry(), unit), there.entry()));
+                    found.add(new AllocationView(row.toAllocation(there.entry(), unit), there.entry()));
                 }
             }
             return true;

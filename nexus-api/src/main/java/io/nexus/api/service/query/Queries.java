@@ -2,13 +2,13 @@ package io.nexus.api.service.query;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
 import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
@@ -37,7 +37,7 @@ public final class Queries {
     /** Which pools there are is known from there. */
     private static final int CATALOGUE = 0;
 
-    private final CopyAges ages;
+    private final ReplicaFreshness ages;
     private final PoolDirectory pools;
     private final CatalogueDirectory groups;
     private final InstantSource clock;
@@ -46,7 +46,7 @@ public final class Queries {
 
     /** @param executor may block; a task too many is refused with a {@link ProblemException} */
     public Queries(
-            CopyAges ages, PoolDirectory pools, CatalogueDirectory groups, InstantSource clock, Executor executor) {
+            ReplicaFreshness ages, PoolDirectory pools, CatalogueDirectory groups, InstantSource clock, Executor executor) {
         this.ages = ages;
         this.pools = pools;
         this.groups = groups;
@@ -59,7 +59,7 @@ public final class Queries {
      *
      * @param next token of the next page; "": there is no more
      */
-    public record Listing(List<Holding> holdings, String next, List<AsOf> asOf, String answeredBy) {}
+    public record Listing(List<AllocationView> holdings, String next, List<AsOf> asOf, String answeredBy) {}
 
     /**
      * Which page.
@@ -86,7 +86,7 @@ public final class Queries {
         }
     }
 
-    private Listing page(AllocationFilter filter, PageToken from, int max, CopyAges copies) {
+    private Listing page(AllocationFilter filter, PageToken from, int max, ReplicaFreshness copies) {
         List<PoolEntry> wanted = pools(filter, from);
         Map<Integer, AsOf> asOf = copies.now();
         PageReader reader = new PageReader(filter, clock.millis(), ages.store()::segment);
@@ -98,7 +98,7 @@ public final class Queries {
         return new Listing(
                 page.holdings(),
                 next == null ? "" : next.text(filter.fingerprint()),
-                CopyAges.pick(asOf, page.segments().isEmpty() ? Set.of(CATALOGUE) : page.segments()),
+                ReplicaFreshness.pick(asOf, page.segments().isEmpty() ? Set.of(CATALOGUE) : page.segments()),
                 ages.selfId());
     }
 
@@ -128,15 +128,15 @@ public final class Queries {
                 });
     }
 
-    private AllocationStream stream(AllocationFilter filter, PageToken from, CopyAges copies) {
+    private AllocationStream stream(AllocationFilter filter, PageToken from, ReplicaFreshness copies) {
         Map<Integer, AsOf> now = copies.now();
         List<PoolEntry> wanted = pools(filter, from); // a mistake is told before the first page
         Set<Integer> segments = wanted.stream().map(PoolEntry::segment).collect(Collectors.toSet());
         segments.add(CATALOGUE);
-        return new AllocationStream(this, copies, filter, from, CopyAges.pick(now, segments), streams::release);
+        return new AllocationStream(this, copies, filter, from, ReplicaFreshness.pick(now, segments), streams::release);
     }
 
-    private CompletableFuture<CopyAges> once(
+    private CompletableFuture<ReplicaFreshness> once(
             AllocationFilter filter, Requests.Freshness freshness, long deadlineNanos) {
         String id = filter.poolId();
         boolean isKnown = id == null || groups.group(id) != null || pools.byId(id) != null;

@@ -61,7 +61,7 @@ public final class StoreReader {
     }
 
     /** What these segments have of it, by segment. */
-    public Map<Integer, List<Allocation>> read(Inquiry inquiry, Set<Integer> segments) {
+    public Map<Integer, List<Allocation>> read(LookupQuery inquiry, Set<Integer> segments) {
         return read(store, inquiry, segments);
     }
 
@@ -70,11 +70,11 @@ public final class StoreReader {
      *
      * @throws NotCached where that would be needed
      */
-    public Map<Integer, List<Allocation>> readCached(Inquiry inquiry, Set<Integer> segments) {
+    public Map<Integer, List<Allocation>> readCached(LookupQuery inquiry, Set<Integer> segments) {
         return read(store.cached(), inquiry, segments);
     }
 
-    private Map<Integer, List<Allocation>> read(NodeRows rows, Inquiry inquiry, Set<Integer> segments) {
+    private Map<Integer, List<Allocation>> read(NodeRows rows, LookupQuery inquiry, Set<Integer> segments) {
         if (segments.isEmpty()) {
             return Map.of();
         }
@@ -91,19 +91,19 @@ public final class StoreReader {
     }
 
     /** Whether this segment, at this position, reflects the write; NOT_YET too if none of it was named. */
-    Coverage coverage(Inquiry inquiry, Position position) {
+    Coverage coverage(LookupQuery inquiry, Position position) {
         Token token = inquiry.token();
         int segment = position.stream();
         return token == null || token.stream() != segment
                 ? Coverage.NOT_YET
-                : StepWaiters.coverage(store.segment(segment), position, token);
+                : PositionWaiters.coverage(store.segment(segment), position, token);
     }
 
     /**
      * True if the pool that was asked for, or one that contains the address, is open in this segment: then no other
      * segment has a word to say.
      */
-    public boolean poolOpen(Inquiry inquiry, int segment) {
+    public boolean poolOpen(LookupQuery inquiry, int segment) {
         String space = inquiry.space();
         Prefix address = inquiry.address();
         String poolId = inquiry.poolId();

@@ -126,10 +126,10 @@ public final class RecordService {
     public CompletableFuture<Put> put(
             RecordKind kind, String id, Map<String, Object> given, String ifMatch, long deadlineNanos) {
         return guarded(() -> {
-            String key = kind.key(RecordRules.id(id));
+            String key = kind.key(RecordValidator.id(id));
             requireCluster();
-            Map<String, Object> fields = RecordRules.fields(kind, given);
-            byte[] value = RecordRules.encoded(fields);
+            Map<String, Object> fields = RecordValidator.fields(kind, given);
+            byte[] value = RecordValidator.encoded(fields);
             String keptId = Objects.requireNonNull(kind.id(key));
             return write(deadlineNanos, new RecordWrite(key, before -> {
                         match(kind, id, before, ifMatch);
@@ -143,7 +143,7 @@ public final class RecordService {
     /** Fails with NO_SUCH_RECORD if it does not exist here. */
     public CompletableFuture<Version> delete(RecordKind kind, String id, String ifMatch, long deadlineNanos) {
         return guarded(() -> {
-            String key = kind.key(RecordRules.id(id));
+            String key = kind.key(RecordValidator.id(id));
             requireCluster();
             return write(deadlineNanos, new RecordWrite(key, before -> {
                         if (before == null && ifMatch.isEmpty()) {
@@ -166,7 +166,7 @@ public final class RecordService {
     public CompletableFuture<Read> read(RecordKind kind, String id) {
         return reading(() -> {
             AsOf asOf = AsOf.of(records);
-            Revision found = records.get(kind.key(RecordRules.id(id)));
+            Revision found = records.get(kind.key(RecordValidator.id(id)));
             if (found == null) {
                 requireAll();
             }
@@ -208,7 +208,7 @@ public final class RecordService {
                     .exception();
         }
         long hlc = Long.parseUnsignedLong(parts.group(1), 16);
-        return new AwaitedWrites.Write(kind.key(RecordRules.id(id)), hlc, UUID.fromString(parts.group(2)));
+        return new AwaitedWrites.Write(kind.key(RecordValidator.id(id)), hlc, UUID.fromString(parts.group(2)));
     }
 
     /**
@@ -220,7 +220,7 @@ public final class RecordService {
      */
     public CompletableFuture<Page> list(RecordKind kind, String prefix, String after, long limit) {
         return reading(() -> {
-            int max = RecordRules.limit(limit);
+            int max = RecordValidator.limit(limit);
             String from = after.isEmpty() ? "" : kind.key(after);
             requireAll();
             AsOf asOf = AsOf.of(records);
@@ -235,7 +235,7 @@ public final class RecordService {
 
     /** @param limit 0: the default */
     public CompletableFuture<List<Overwritten>> conflicts(long limit) {
-        return reading(() -> records.conflicts(RecordRules.limit(limit)).stream()
+        return reading(() -> records.conflicts(RecordValidator.limit(limit)).stream()
                 .map(RecordService::overwritten)
                 .toList());
     }

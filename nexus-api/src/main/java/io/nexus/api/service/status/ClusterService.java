@@ -3,10 +3,10 @@ package io.nexus.api.service.status;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.ClusterView.Liveness;
 import io.nexus.api.cluster.ring.SegmentArcs;
-import io.nexus.api.raft.GroupView;
-import io.nexus.api.raft.GroupView.Condition;
-import io.nexus.api.raft.GroupView.GroupState;
-import io.nexus.api.replication.Copies;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.RaftGroupView.Condition;
+import io.nexus.api.raft.RaftGroupView.GroupState;
+import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.replication.FollowState;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.directory.PoolDirectory;
@@ -40,11 +40,11 @@ public final class ClusterService {
      */
     public record Sources(
             ClusterView cluster,
-            GroupView groups,
+            RaftGroupView groups,
             NodeStore store,
             PoolDirectory pools,
             Readiness readiness,
-            Copies copies,
+            ReplicaStates copies,
             IntPredicate intact) {}
 
     /**

@@ -2,7 +2,7 @@ package io.nexus.api.service.status;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.identity.HardSettings;
+import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CatalogueCalls;
@@ -106,7 +106,7 @@ public final class MembershipService {
      * @param supportedLevel the highest feature level of the new node's build
      */
     public CompletableFuture<Joined> join(
-            NodeEntry node, String token, HardSettings settings, int members, int supportedLevel, long deadlineNanos) {
+            NodeEntry node, String token, ImmutableSettings settings, int members, int supportedLevel, long deadlineNanos) {
         ClusterPlan plan = cluster.plan();
         if (supportedLevel < plan.featureLevel()) {
             throw Problem.of(
@@ -117,7 +117,7 @@ public final class MembershipService {
                             plan.featureLevel())
                     .exception();
         }
-        for (HardSettings.Difference difference : HardSettings.of(plan).differences(settings)) {
+        for (ImmutableSettings.Difference difference : ImmutableSettings.of(plan).differences(settings)) {
             throw Problem.field(
                             "settings",
                             "%s is %s in this cluster but %s on the new node: give it the same",

@@ -2,7 +2,7 @@ package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.nexus.api.common.concurrent.SerialStep;
+import io.nexus.api.common.concurrent.CoalescingTask;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
@@ -39,7 +39,7 @@ final class CallStream implements StreamObserver<CallBatch> {
     /** Calls that were read and whose replies have not left. */
     private final AtomicInteger open = new AtomicInteger();
 
-    private final SerialStep writing;
+    private final CoalescingTask writing;
     /** The next message was not asked for, because there is enough to do. */
     private volatile boolean pausing;
 
@@ -55,7 +55,7 @@ final class CallStream implements StreamObserver<CallBatch> {
         this.calls = calls;
         this.means = means;
         this.ended = ended;
-        this.writing = new SerialStep(means.writer(), this::write, () -> {}); // no writer, no node: nobody hears it
+        this.writing = new CoalescingTask(means.writer(), this::write, () -> {}); // no writer, no node: nobody hears it
         out.disableAutoRequest();
         out.setOnReadyHandler(writing::wake);
         out.setOnCancelHandler(this::cancel);

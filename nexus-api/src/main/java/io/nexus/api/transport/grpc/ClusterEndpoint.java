@@ -1,7 +1,7 @@
 package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.nexus.api.cluster.identity.HardSettings;
+import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.ClusterMapper;
 import io.nexus.api.service.Idempotency;
@@ -70,9 +70,9 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         return entry;
     }
 
-    private static HardSettings settings(JoinRequest request) {
+    private static ImmutableSettings settings(JoinRequest request) {
         try {
-            return new HardSettings(
+            return new ImmutableSettings(
                     null,
                     request.getSegments(),
                     request.getHashSeed(),

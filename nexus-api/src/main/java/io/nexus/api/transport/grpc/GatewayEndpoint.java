@@ -2,16 +2,16 @@ package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.QueryMapper;
-import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.v1.GatewayServiceGrpc;
 import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 
-/** {@code nexus.v1.GatewayService}. */
+/** {@code nexus.v1.BngReleaseService}. */
 public final class GatewayEndpoint extends GatewayServiceGrpc.GatewayServiceImplBase {
-    private final GatewayService gateways;
+    private final BngReleaseService gateways;
 
-    public GatewayEndpoint(GatewayService gateways) {
+    public GatewayEndpoint(BngReleaseService gateways) {
         this.gateways = gateways;
     }
 

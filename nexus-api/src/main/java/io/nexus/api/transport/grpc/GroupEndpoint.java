@@ -4,8 +4,8 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.CatalogueMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.pool.GroupService;
-import io.nexus.api.service.pool.GroupService.GroupView;
+import io.nexus.api.service.pool.PoolGroupService;
+import io.nexus.api.service.pool.PoolGroupService.GroupView;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.v1.CreateGroupRequest;
 import io.nexus.api.v1.DeleteGroupRequest;
@@ -17,14 +17,14 @@ import io.nexus.api.v1.ListGroupsRequest;
 import io.nexus.api.v1.ListGroupsResponse;
 import io.nexus.api.v1.UpdateGroupRequest;
 
-/** {@code nexus.v1.GroupService}. */
+/** {@code nexus.v1.PoolGroupService}. */
 public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
     private static final int ANY = -1;
 
-    private final GroupService groups;
+    private final PoolGroupService groups;
     private final PoolService pools;
 
-    public GroupEndpoint(GroupService groups, PoolService pools) {
+    public GroupEndpoint(PoolGroupService groups, PoolService pools) {
         this.groups = groups;
         this.pools = pools;
     }

@@ -5,7 +5,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.HistoryMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.allocation.OutlookService;
+import io.nexus.api.service.allocation.DryRunService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.ExplainResponse;
@@ -16,9 +16,9 @@ import io.nexus.api.v1.WhoHadResponse;
 /** {@code nexus.v1.HistoryService}. */
 public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImplBase {
     private final LookupService lookups;
-    private final OutlookService outlooks;
+    private final DryRunService outlooks;
 
-    public HistoryEndpoint(LookupService lookups, OutlookService outlooks) {
+    public HistoryEndpoint(LookupService lookups, DryRunService outlooks) {
         this.lookups = lookups;
         this.outlooks = outlooks;
     }

@@ -12,7 +12,7 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
@@ -21,7 +21,7 @@ import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.transport.http.route.ActivityRoutes;
 import io.nexus.api.transport.http.route.ApiV1Routes;
-import io.nexus.api.transport.http.route.Bodies;
+import io.nexus.api.transport.http.route.BodyReader;
 import io.nexus.api.transport.http.route.CatalogueRoutes;
 import io.nexus.api.transport.http.route.Exchange;
 import io.nexus.api.transport.http.route.HistoryRoutes;
@@ -34,7 +34,7 @@ import io.nexus.api.transport.http.route.QueryRoutes;
 import io.nexus.api.transport.http.route.RadiusRoutes;
 import io.nexus.api.transport.http.route.RecordRoutes;
 import io.nexus.api.transport.http.route.Routes;
-import io.nexus.api.transport.http.route.SeedRoutes;
+import io.nexus.api.transport.http.route.ShortRoutes;
 import io.nexus.api.transport.http.route.VerifyRoutes;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.Keyspace;
@@ -109,7 +109,7 @@ public final class HttpServer implements AutoCloseable {
             RecordService records,
             Keyspace keyspace,
             Queries queries,
-            GatewayService gateways,
+            BngReleaseService gateways,
             Watches watches,
             CatalogueServices catalogue,
             Verifications verifications,
@@ -183,24 +183,24 @@ public final class HttpServer implements AutoCloseable {
         config.jetty.threadPool = threads;
         config.jetty.addConnector(this::connector);
         config.jetty.modifyServer(server -> {
-            server.setErrorHandler(new PlainErrors());
+            server.setErrorHandler(new PlainErrorHandler());
             server.addBean(new NetworkConnectionLimit(settings.connectionsMax(), server));
             Handler.Wrapper first =
                     new LookupShortcut(services.lookups(), services.pools(), settings.timeout(), meters);
-            first.setHandler(new ThreadOfItsOwn()); // Javalin puts its own below the last one
+            first.setHandler(new BlockingHandoff()); // Javalin puts its own below the last one
             server.setHandler(first);
         });
         config.jetty.modifyServletContextHandler(handler -> {
-            handler.setErrorHandler(new PlainErrors());
+            handler.setErrorHandler(new PlainErrorHandler());
             handler.insertHandler(graceful);
             handler.insertHandler(
-                    new EagerContentHandler(new RetainedContentLoaderFactory(Bodies.SMALL_BYTES_MAX, -1, false)));
+                    new EagerContentHandler(new RetainedContentLoaderFactory(BodyReader.SMALL_BYTES_MAX, -1, false)));
             handler.insertHandler(new MinimumDataRateHandler(BODY_BYTES_PER_SECOND_MIN, 0));
             handler.insertHandler(new WatchStream(services.watches(), meters));
         });
-        Bodies bodies = new Bodies(settings.threadsMax() / 2);
+        BodyReader bodies = new BodyReader(settings.threadsMax() / 2);
         Routes routes = new Routes(config.routes, new Routes.Terms(settings.timeout(), threads, bodies));
-        new SeedRoutes(services.allocations(), services.lookups()).register(routes);
+        new ShortRoutes(services.allocations(), services.lookups()).register(routes);
         QueryRoutes queries = new QueryRoutes(services.queries(), services.gateways(), services.pools());
         queries.register(routes);
         new ApiV1Routes(services.allocations(), services.lookups(), services.pools(), services.cluster(), queries)

@@ -3,10 +3,10 @@ package io.nexus.api.transport.radius;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
@@ -51,7 +51,7 @@ final class BaseLevelAccounting {
             AllocationService allocations,
             LookupService lookups,
             PoolService pools,
-            GatewayService gateways,
+            BngReleaseService gateways,
             RadiusSessions sessions,
             InstantSource clock) {
         this.allocations = allocations;
@@ -91,9 +91,9 @@ final class BaseLevelAccounting {
      * All that a former session may keep: what the latest one took over is not its own any more, nor is that in whose place
      * the gateway names something else.
      */
-    private List<Requests.Allocate> stillThere(RadiusPacket packet, List<Holding> holdings) {
+    private List<Requests.Allocate> stillThere(RadiusPacket packet, List<AllocationView> holdings) {
         List<Requests.Allocate> wanted = new ArrayList<>();
-        for (Holding holding : holdings) {
+        for (AllocationView holding : holdings) {
             PoolEntry pool = holding.pool();
             if (pool != null && isPlain(holding) && isGivenThere(packet, holding) && mayBeUsed(packet, holding)) {
                 wanted.add(extension(packet, pool, holding.allocation()));
@@ -103,7 +103,7 @@ final class BaseLevelAccounting {
     }
 
     /** Gateways do not name everything, but what they name of one kind is all that there is of it. */
-    private static boolean mayBeUsed(RadiusPacket packet, Holding holding) {
+    private static boolean mayBeUsed(RadiusPacket packet, AllocationView holding) {
         Prefix prefix = holding.allocation().prefix();
         List<Prefix> named = packet.addresses();
         return named.contains(prefix) || named.stream().noneMatch(other -> kind(other) == kind(prefix));
@@ -113,10 +113,10 @@ final class BaseLevelAccounting {
         return RadiusAttribute.defaultFor(prefix.family(), prefix.length());
     }
 
-    private List<Requests.Allocate> used(RadiusPacket packet, String space, List<Holding> holdings) {
+    private List<Requests.Allocate> used(RadiusPacket packet, String space, List<AllocationView> holdings) {
         List<Requests.Allocate> wanted = stillThere(packet, holdings);
         List<Prefix> missing = new ArrayList<>(packet.addresses());
-        for (Holding holding : holdings) {
+        for (AllocationView holding : holdings) {
             PoolEntry pool = holding.pool();
             Prefix prefix = holding.allocation().prefix();
             boolean isUsed = missing.remove(prefix);
@@ -165,7 +165,7 @@ final class BaseLevelAccounting {
      * What the subscriber holds, by the word of its owners. Of which pools that is, this node's store knows; the session's
      * own address says it where the login was a moment ago.
      */
-    private CompletableFuture<List<Holding>> held(RadiusPacket packet, String space, long deadlineNanos) {
+    private CompletableFuture<List<AllocationView>> held(RadiusPacket packet, String space, long deadlineNanos) {
         return lookups.known(packet.subscriber())
                 .thenCombine(sessions.addresses(packet), (known, used) -> {
                     Stream<String> there = known.stream()
@@ -188,10 +188,10 @@ final class BaseLevelAccounting {
                         found.stream().flatMap(one -> one.holdings().stream()).toList());
     }
 
-    private CompletableFuture<Void> release(RadiusPacket packet, List<Holding> holdings, long deadlineNanos) {
+    private CompletableFuture<Void> release(RadiusPacket packet, List<AllocationView> holdings, long deadlineNanos) {
         return CompletableFuture.allOf(holdings.stream()
                 .filter(holding -> isLeasedThere(packet, holding))
-                .map(Holding::allocation)
+                .map(AllocationView::allocation)
                 .map(allocation -> release(allocation, deadlineNanos))
                 .toArray(CompletableFuture[]::new));
     }
@@ -215,18 +215,18 @@ final class BaseLevelAccounting {
         });
     }
 
-    private static boolean isLeasedThere(RadiusPacket packet, Holding holding) {
+    private static boolean isLeasedThere(RadiusPacket packet, AllocationView holding) {
         return isPlain(holding)
                 && isGivenThere(packet, holding)
                 && holding.allocation().type() != AllocType.PERMANENT;
     }
 
-    private static boolean isGivenThere(RadiusPacket packet, Holding holding) {
+    private static boolean isGivenThere(RadiusPacket packet, AllocationView holding) {
         return holding.allocation().attachment().gateway().equals(packet.gateway());
     }
 
     /** What a DHCPv6 client has under its own name is that client's business. */
-    private static boolean isPlain(Holding holding) {
+    private static boolean isPlain(AllocationView holding) {
         return holding.allocation().owner().duid().length == 0;
     }
 }

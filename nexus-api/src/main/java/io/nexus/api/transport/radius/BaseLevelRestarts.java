@@ -1,6 +1,6 @@
 package io.nexus.api.transport.radius;
 
-import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ final class BaseLevelRestarts {
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    private final GatewayService gateways;
+    private final BngReleaseService gateways;
     private final InstantSource clock;
 
     private final Map<String, Waiting> waiting = new LinkedHashMap<>() { // by gateway; guarded by itself
@@ -36,7 +36,7 @@ final class BaseLevelRestarts {
                 }
             };
 
-    BaseLevelRestarts(GatewayService gateways, InstantSource clock) {
+    BaseLevelRestarts(BngReleaseService gateways, InstantSource clock) {
         this.gateways = gateways;
         this.clock = clock;
     }

@@ -2,7 +2,7 @@ package io.nexus.api.transport.radius;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
@@ -24,7 +24,7 @@ public final class RadiusAccounting {
             AllocationService allocations,
             LookupService lookups,
             PoolService pools,
-            GatewayService gateways,
+            BngReleaseService gateways,
             RadiusSessions records,
             InstantSource clock) {
         this.leases = allocations.lineLeases();

@@ -3,7 +3,7 @@ package io.nexus.api.watch.keyspace;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
@@ -72,7 +72,7 @@ public final class AllocationsSubtree implements Subtree {
         } else if (index.equals(BY_SPACE) && path.size() == 3) {
             return ofSpace(path.get(1), path.get(2));
         } else if (index.equals(BY_SUBSCRIBER) && path.size() == 2) {
-            List<Holding> held = ofSubscriber(path.get(1));
+            List<AllocationView> held = ofSubscriber(path.get(1));
             ArrayNode list = JsonNodeFactory.instance.arrayNode();
             held.forEach(holding -> list.add(values.allocation(holding)));
             return new Value(held.isEmpty() ? null : list, everySegment);
@@ -117,15 +117,15 @@ public final class AllocationsSubtree implements Subtree {
 
     private Value at(PoolEntry pool, Prefix address) {
         OptionalLong unit = AddressPlan.unitContaining(pool.spec(), address);
-        Holding held = unit.isEmpty() ? null : rows.get(pool, unit.getAsLong());
+        AllocationView held = unit.isEmpty() ? null : rows.get(pool, unit.getAsLong());
         return value(held, Set.of(pool.segment()));
     }
 
-    private Value value(@Nullable Holding holding, Set<Integer> segments) {
+    private Value value(@Nullable AllocationView holding, Set<Integer> segments) {
         return new Value(holding == null ? null : values.allocation(holding), segments);
     }
 
-    private List<Holding> ofSubscriber(String given) {
+    private List<AllocationView> ofSubscriber(String given) {
         String subscriber = Ids.subscriber(given);
         return ofHash(SubscriberHash.of(subscriber)).stream()
                 .filter(holding -> holding.allocation().owner().subscriber().equals(subscriber))
@@ -134,13 +134,13 @@ public final class AllocationsSubtree implements Subtree {
     }
 
     /** Of all who have the hash. */
-    private List<Holding> ofHash(long hash) {
-        List<Holding> found = new ArrayList<>();
+    private List<AllocationView> ofHash(long hash) {
+        List<AllocationView> found = new ArrayList<>();
         store.holdings(hash, (segment, key, stored) -> {
             byte[] value = CutoffsRow.held(store.segment(segment), key, stored);
             PoolEntry pool = value == null ? null : pools.byInstance(RowKeys.instance(key));
             if (pool != null && value != null) {
-                found.add(new Holding(AllocationRow.decode(value).toAllocation(pool, RowKeys.unit(key)), pool));
+                found.add(new AllocationView(AllocationRow.decode(value).toAllocation(pool, RowKeys.unit(key)), pool));
             }
         });
         return found;
@@ -217,7 +217,7 @@ public final class AllocationsSubtree implements Subtree {
 
     /** What one subscriber holds is little: no pages. */
     private Page subscriber(List<String> path) {
-        List<Holding> held = ofSubscriber(path.get(1));
+        List<AllocationView> held = ofSubscriber(path.get(1));
         if (path.size() == 2) {
             Set<String> ids =
                     held.stream().map(holding -> holding.allocation().poolId()).collect(Collectors.toSet());
@@ -232,7 +232,7 @@ public final class AllocationsSubtree implements Subtree {
         return new Page(children, null, everySegment);
     }
 
-    private static String address(Holding holding) {
+    private static String address(AllocationView holding) {
         return holding.allocation().prefix().address();
     }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.ReplicaFreshness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +25,14 @@ public final class Keyspace {
     private static final int TOKEN_MAX = 1_024;
 
     private final Map<String, Subtree> subtrees = new TreeMap<>();
-    private final CopyAges ages;
+    private final ReplicaFreshness ages;
     private final Executor executor;
 
     /**
      * @param subtrees with different names
      * @param executor may block; a task too many is refused with a {@link ProblemException}
      */
-    public Keyspace(List<Subtree> subtrees, CopyAges ages, Executor executor) {
+    public Keyspace(List<Subtree> subtrees, ReplicaFreshness ages, Executor executor) {
         for (Subtree subtree : subtrees) {
             if (this.subtrees.put(subtree.name(), subtree) != null) {
                 throw new IllegalArgumentException("two subtrees " + subtree.name());
@@ -111,7 +111,7 @@ public final class Keyspace {
     private record Read(
             Map<Integer, AsOf> segments, @Nullable AsOf besides) {
         List<AsOf> of(Set<Integer> picked) {
-            List<AsOf> rows = new ArrayList<>(CopyAges.pick(segments, picked));
+            List<AsOf> rows = new ArrayList<>(ReplicaFreshness.pick(segments, picked));
             if (besides != null) {
                 rows.add(besides);
             }

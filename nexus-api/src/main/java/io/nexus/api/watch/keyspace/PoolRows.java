@@ -1,6 +1,6 @@
 package io.nexus.api.watch.keyspace;
 
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -26,7 +26,7 @@ final class PoolRows {
     }
 
     @Nullable
-    Holding get(PoolEntry pool, long unit) {
+    AllocationView get(PoolEntry pool, long unit) {
         SegmentStore rows = store.segment(pool.segment());
         byte[] key = RowKeys.allocation(pool.instance(), unit);
         byte[] stored = rows.get(key);
@@ -39,11 +39,11 @@ final class PoolRows {
      *
      * @param next where to go on; null at the end of the pool
      */
-    record Found(List<Holding> holdings, @Nullable Long next) {}
+    record Found(List<AllocationView> holdings, @Nullable Long next) {}
 
     /** At most so many, from a unit on. Fewer, though there are more, where many units are not given to anybody. */
     Found from(PoolEntry pool, long firstUnit, int max) {
-        List<Holding> found = new ArrayList<>();
+        List<AllocationView> found = new ArrayList<>();
         if (firstUnit > RowKeys.UNIT_MAX || max <= 0) {
             return new Found(found, null);
         }
@@ -65,7 +65,7 @@ final class PoolRows {
         return new Found(found, next.get());
     }
 
-    private static Holding holding(PoolEntry pool, long unit, byte[] row) {
-        return new Holding(AllocationRow.decode(row).toAllocation(pool, unit), pool);
+    private static AllocationView holding(PoolEntry pool, long unit, byte[] row) {
+        return new AllocationView(AllocationRow.decode(row).toAllocation(pool, unit), pool);
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.api.watch.keyspace;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.api.common.concurrent.Lent;
+import io.nexus.api.common.concurrent.LazyResource;
 import io.nexus.api.mapping.RecordJson;
 import io.nexus.api.replication.records.RecordListener;
 import io.nexus.api.replication.records.Records;
@@ -152,13 +152,13 @@ final class RecordChanges implements RecordListener {
         private static final int PAGE_BYTES = 64 << 10;
 
         private final Function<String, @Nullable List<String>> paths;
-        private final Lent<Difference> lent;
+        private final LazyResource<Difference> lent;
         private @Nullable List<ChangeSource.KeyChange> ahead;
 
         Rest(Bookmark from, Function<String, @Nullable List<String>> paths) {
             this.paths = paths;
             // Between two writes the store is where the last change left it.
-            this.lent = new Lent<>(() -> records.betweenWrites(() -> difference(from)), Difference::close);
+            this.lent = new LazyResource<>(() -> records.betweenWrites(() -> difference(from)), Difference::close);
         }
 
         private Optional<Difference> difference(Bookmark from) {

@@ -52,7 +52,7 @@ class LeftBehindTest {
     private List<String> left(RecoveryFiles files, long forkSeq, int incarnation) throws IOException {
         Branches branches = Branches.NONE.with(new Branch(2, 5, forkSeq));
         try (StoreSnapshot rows = Objects.requireNonNull(store.segment(SEGMENT).snapshot())) {
-            new LeftBehind("n2", files).onLeaving(rows, branches);
+            new OrphanRecorder("n2", files).onLeaving(rows, branches);
         }
         List<String> owners = new ArrayList<>();
         for (LatePages.Page page : LatePages.waiting(files)) {
@@ -90,11 +90,11 @@ class LeftBehindTest {
         RecoveryFiles files = new RecoveryFiles(dir);
         OrphanSearch.Found found = first(new RecoveryFiles(dir.resolve("other")), fork);
         Incarnation rebuilt = new Incarnation(SEGMENT, 2, 5, Position.start(SEGMENT, 1, 7), List.of("n1"), true);
-        Unsettled.pages(rebuilt, Map.of(found, CopyFound.gone("", "n2"))).forEach(page -> Unsettled.keep(files, page));
+        PendingOrphanStore.pages(rebuilt, Map.of(found, ReplicaReport.gone("", "n2"))).forEach(page -> PendingOrphanStore.keep(files, page));
         log.allocate(POOL, "late");
 
         assertThat(left(files, fork)).containsExactly("late");
-        assertThat(Objects.requireNonNull(Unsettled.found(files, Unsettled.Rebuilt.as(rebuilt)))
+        assertThat(Objects.requireNonNull(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(rebuilt)))
                         .keySet())
                 .extracting(each -> each.owner().subscriber())
                 .containsExactly("found");

@@ -6,7 +6,7 @@ import io.nexus.api.admin.recovery.replay.OrphanSearch;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.NoPeers;
-import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.AllocType;
@@ -51,10 +51,10 @@ class OrphanSearchTest {
             return with(RowKeys.allocation(1, unit), row.encode());
         }
 
-        CopyRows open() throws Exception {
+        ReplicaRowCursor open() throws Exception {
             Position first = new Position(SEGMENT, 1, 9, 1, 1, 5, 1_000, Digest.ZERO, 0);
             store.segment(SEGMENT).commit(first, rows);
-            return CopyRows.open(LocalCluster.NODE, SEGMENT, "c", new NoPeers(), store);
+            return ReplicaRowCursor.open(LocalCluster.NODE, SEGMENT, "c", new NoPeers(), store);
         }
     }
 
@@ -73,8 +73,8 @@ class OrphanSearchTest {
     }
 
     private List<OrphanSearch.Found> search() throws Exception {
-        try (CopyRows mine = theirs.open();
-                CopyRows other = ours.open()) {
+        try (ReplicaRowCursor mine = theirs.open();
+                ReplicaRowCursor other = ours.open()) {
             return OrphanSearch.in(mine, other, row -> row.seq() <= forkSeq);
         }
     }
@@ -126,15 +126,15 @@ class OrphanSearchTest {
     void whatWasFound_isThereAgainAfterARestart() throws Exception {
         theirs.with(3, of("walter"));
         Incarnation incarnation = new Incarnation(SEGMENT, 2, 5, Position.start(SEGMENT, 1, 9), List.of("n1"), true);
-        Map<OrphanSearch.Found, CopyFound> orphans = new LinkedHashMap<>();
-        search().forEach(found -> orphans.put(found, CopyFound.gone("id", "n4")));
+        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
+        search().forEach(found -> orphans.put(found, ReplicaReport.gone("id", "n4")));
         RecoveryFiles files = new RecoveryFiles(dir.resolve("recovery"));
-        assertThat(Unsettled.found(files, Unsettled.Rebuilt.as(incarnation))).isNull();
-        Unsettled.pages(incarnation, orphans).forEach(page -> Unsettled.keep(files, page));
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(incarnation))).isNull();
+        PendingOrphanStore.pages(incarnation, orphans).forEach(page -> PendingOrphanStore.keep(files, page));
 
-        Map<OrphanSearch.Found, CopyFound> again = Objects.requireNonNull(
-                Unsettled.found(new RecoveryFiles(dir.resolve("recovery")), Unsettled.Rebuilt.as(incarnation)));
-        assertThat(again.values()).extracting(CopyFound::name).containsExactly("n4");
+        Map<OrphanSearch.Found, ReplicaReport> again = Objects.requireNonNull(
+                PendingOrphanStore.found(new RecoveryFiles(dir.resolve("recovery")), PendingOrphanStore.Rebuilt.as(incarnation)));
+        assertThat(again.values()).extracting(ReplicaReport::name).containsExactly("n4");
         OrphanSearch.Found found = again.keySet().iterator().next();
         assertThat(found.owner()).isEqualTo(Identity.of("walter"));
         assertThat(found.orphan().row())

@@ -8,7 +8,7 @@ import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.NoPeers;
-import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
@@ -49,19 +49,19 @@ class OrphansTest implements Orphans.Nodes {
             "n2", new InMemoryNodeStore(new NexusIndexRule()), "n3", new InMemoryNodeStore(new NexusIndexRule()));
 
     @Override
-    public CopyRows open(CopyFound copy, int segment) throws IOException {
+    public ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException {
         InMemoryNodeStore store = Objects.requireNonNull(copies.get(copy.nodeId()));
-        return CopyRows.open(LocalCluster.NODE, segment, "c", new NoPeers(), store);
+        return ReplicaRowCursor.open(LocalCluster.NODE, segment, "c", new NoPeers(), store);
     }
 
-    private CopyFound copy(String id, Position at, Branches branches, RowUpdate... rows) {
+    private ReplicaReport copy(String id, Position at, Branches branches, RowUpdate... rows) {
         Position first = new Position(SEGMENT, at.incarnation(), at.nonce(), 1, 1, 5, 0, Digest.ZERO, 0);
         Objects.requireNonNull(copies.get(id)).segment(SEGMENT).commit(first, List.of(rows));
-        return new CopyFound(id, id, true, at, true, branches, 1, false, -1, 0, false);
+        return new ReplicaReport(id, id, true, at, true, branches, 1, false, -1, 0, false);
     }
 
     @Override
-    public boolean fetch(Unsettled.Rebuilt rebuilt) {
+    public boolean fetch(PendingOrphanStore.Rebuilt rebuilt) {
         if (answers) {
             writeDown(here(), rebuilt.segment(), rebuilt.incarnation());
         }
@@ -82,12 +82,12 @@ class OrphansTest implements Orphans.Nodes {
         OrphanSearch.Found found = new OrphanSearch.Found(new Orphan(1, 9, row), owner);
         Incarnation begun =
                 new Incarnation(segment, incarnation, NONCE, Position.start(segment, 1, 9), List.of("n1"), true);
-        Unsettled.pages(begun, Map.of(found, CopyFound.gone("", "n1"))).forEach(page -> Unsettled.keep(files, page));
+        PendingOrphanStore.pages(begun, Map.of(found, ReplicaReport.gone("", "n1"))).forEach(page -> PendingOrphanStore.keep(files, page));
     }
 
     private static RebuildPlan plan(boolean unsettled) {
         Position position = new Position(SEGMENT, BEGUN, NONCE, 20, 1, 30, 0, Digest.ZERO, 0);
-        CopyFound source = new CopyFound("n2", "n2", true, position, true, Branches.NONE, 0, false, -1, 0, unsettled);
+        ReplicaReport source = new ReplicaReport("n2", "n2", true, position, true, Branches.NONE, 0, false, -1, 0, unsettled);
         return new RebuildPlan(
                 SEGMENT,
                 RebuildPlan.Verdict.LOST,
@@ -135,13 +135,13 @@ class OrphansTest implements Orphans.Nodes {
         AllocationRow row = new AllocationRow(
                 AllocType.PERMANENT, 1, incarnation, seq, 7, Identity.of("anna"), new byte[0], 10, 10, 0);
         RowUpdate given = new RowUpdate(RowKeys.allocation(1, 9), null, row.encode());
-        CopyFound older = copy("n2", new Position(SEGMENT, 1, 9, end, 1, end, 0, Digest.ZERO, 0), Branches.NONE);
-        CopyFound newer = copy(
+        ReplicaReport older = copy("n2", new Position(SEGMENT, 1, 9, end, 1, end, 0, Digest.ZERO, 0), Branches.NONE);
+        ReplicaReport newer = copy(
                 "n3",
                 new Position(SEGMENT, 2, 5, 500, 1, 500, 0, Digest.ZERO, 0),
                 Branches.NONE.with(new Branches.Branch(2, 5, 250)),
                 given);
-        List<CopyFound> found = List.of(CopyFound.gone("n1", "n1"), older, newer);
+        List<ReplicaReport> found = List.of(ReplicaReport.gone("n1", "n1"), older, newer);
         RebuildPlan plan = RebuildPlan.of(SEGMENT, List.of("n1", "n2", "n3"), found, "n2", 2, null);
         assertThat(new Orphans(here(), this, true).of(plan).keySet())
                 .extracting(each -> each.owner().subscriber())

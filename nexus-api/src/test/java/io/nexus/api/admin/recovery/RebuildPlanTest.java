@@ -20,8 +20,8 @@ class RebuildPlanTest {
         return new Position(1, incarnation, nonce, seq, 3, seq + 10, 0, Digest.ZERO, seq);
     }
 
-    private static CopyFound copy(String id, Position position, int hosted, Branches branches) {
-        return new CopyFound(
+    private static ReplicaReport copy(String id, Position position, int hosted, Branches branches) {
+        return new ReplicaReport(
                 id,
                 "node-" + id,
                 true,
@@ -35,22 +35,22 @@ class RebuildPlanTest {
                 false);
     }
 
-    private static CopyFound copy(String id, long seq, int hosted) {
+    private static ReplicaReport copy(String id, long seq, int hosted) {
         return copy(id, at(1, 9, seq), hosted, Branches.NONE);
     }
 
-    private static CopyFound gone(String id) {
-        return CopyFound.gone(id, "node-" + id);
+    private static ReplicaReport gone(String id) {
+        return ReplicaReport.gone(id, "node-" + id);
     }
 
-    private static RebuildPlan plan(CopyFound... copies) {
+    private static RebuildPlan plan(ReplicaReport... copies) {
         return RebuildPlan.of(1, SEATS, List.of(copies), "", 1, null);
     }
 
     @Test
     void aMajority_orSomebodyWhoLeads_isHealthy() {
         assertThat(plan(copy("a", 5, 1), copy("b", 5, 1), gone("c")).verdict()).isEqualTo(Verdict.HEALTHY);
-        CopyFound leader = new CopyFound("d", "d", true, at(1, 9, 5), true, Branches.NONE, 1, true, 15, 0, false);
+        ReplicaReport leader = new ReplicaReport("d", "d", true, at(1, 9, 5), true, Branches.NONE, 1, true, 15, 0, false);
         assertThat(plan(gone("a"), gone("b"), copy("c", 5, 1), leader).verdict())
                 .isEqualTo(Verdict.HEALTHY);
     }
@@ -77,13 +77,13 @@ class RebuildPlanTest {
                 plan(gone("a"), gone("b"), copy("c", 9, 0), copy("d", at(2, 5, 6), 0, table), copy("e", 4, 0));
         assertThat(Objects.requireNonNull(plan.source()).nodeId()).isEqualTo("d");
         assertThat(plan.number()).isEqualTo(3);
-        assertThat(plan.orphanages()).extracting(CopyFound::nodeId).containsExactly("c");
+        assertThat(plan.orphanages()).extracting(ReplicaReport::nodeId).containsExactly("c");
         assertThat(plan.standings()).containsEntry("e", Standing.BEHIND);
     }
 
     @Test
     void whatMayBeMissing_isSaid() {
-        CopyFound source = new CopyFound("c", "node-c", true, at(1, 9, 5), true, Branches.NONE, 1, false, 20, 9, false);
+        ReplicaReport source = new ReplicaReport("c", "node-c", true, at(1, 9, 5), true, Branches.NONE, 1, false, 20, 9, false);
         RebuildPlan plan = plan(gone("a"), gone("b"), source);
         assertThat(plan.losses()).hasSize(3);
         assertThat(plan.losses().get(0)).contains("after seq 5");
@@ -102,11 +102,11 @@ class RebuildPlanTest {
     @Test
     void whatEarlierRecoveriesFound_isMissing_whereTheSegmentGoesOn() {
         Incarnation decided = new Incarnation(1, 3, 6, at(2, 5, 9), SEATS, true);
-        CopyFound waits = new CopyFound("c", "c", true, at(2, 5, 7), true, Branches.NONE, 2, false, 17, 0, true);
+        ReplicaReport waits = new ReplicaReport("c", "c", true, at(2, 5, 7), true, Branches.NONE, 2, false, 17, 0, true);
         assertThat(RebuildPlan.of(1, SEATS, List.of(gone("a"), gone("b"), waits), "", 3, decided)
                         .unsettled())
-                .containsExactly(new Unsettled.Rebuilt(1, 2, 5), Unsettled.Rebuilt.as(decided));
-        CopyFound entered = copy("c", at(3, 6, 12), 3, Branches.NONE);
+                .containsExactly(new PendingOrphanStore.Rebuilt(1, 2, 5), PendingOrphanStore.Rebuilt.as(decided));
+        ReplicaReport entered = copy("c", at(3, 6, 12), 3, Branches.NONE);
         assertThat(RebuildPlan.of(1, SEATS, List.of(gone("a"), gone("b"), entered), "", 3, decided)
                         .unsettled())
                 .isEmpty();
@@ -116,14 +116,14 @@ class RebuildPlanTest {
     @Test
     void aSegmentWhoseSourceIsLost_beforeTheNewGroupBegan_isLostAgain_alsoIfANodeOutsideHasTheSame() {
         Incarnation decided = new Incarnation(1, 2, 5, at(1, 9, 5), List.of("a", "d", "e"), true);
-        CopyFound blank = new CopyFound("d", "d", true, null, true, Branches.NONE, 2, false, -1, 0, false);
-        List<CopyFound> copies = List.of(gone("a"), blank, copy("e", 4, 2), copy("f", 5, 0));
+        ReplicaReport blank = new ReplicaReport("d", "d", true, null, true, Branches.NONE, 2, false, -1, 0, false);
+        List<ReplicaReport> copies = List.of(gone("a"), blank, copy("e", 4, 2), copy("f", 5, 0));
         RebuildPlan plan = RebuildPlan.of(1, decided.members(), copies, "", 2, decided);
         assertThat(plan.verdict()).isEqualTo(Verdict.LOST);
         assertThat(Objects.requireNonNull(plan.source()).nodeId()).isEqualTo("f");
         assertThat(plan.number()).isEqualTo(3);
 
-        List<CopyFound> withOne = List.of(gone("a"), blank, copy("e", 5, 2), copy("f", 5, 0));
+        List<ReplicaReport> withOne = List.of(gone("a"), blank, copy("e", 5, 2), copy("f", 5, 0));
         assertThat(RebuildPlan.of(1, decided.members(), withOne, "", 2, decided).verdict())
                 .isEqualTo(Verdict.HEALTHY);
     }
@@ -149,9 +149,9 @@ class RebuildPlanTest {
 
     @Test
     void aSourceThatIsBehind_orWrong_isNoSource() {
-        List<CopyFound> copies = List.of(gone("a"), gone("b"), copy("c", 5, 1), copy("d", 8, 0));
+        List<ReplicaReport> copies = List.of(gone("a"), gone("b"), copy("c", 5, 1), copy("d", 8, 0));
         assertThat(RebuildPlan.of(1, SEATS, copies, "node-c", 1, null).reason()).contains("behind node-d");
-        CopyFound wrong = new CopyFound("d", "node-d", true, at(1, 9, 8), false, Branches.NONE, 0, false, -1, 0, false);
+        ReplicaReport wrong = new ReplicaReport("d", "node-d", true, at(1, 9, 8), false, Branches.NONE, 0, false, -1, 0, false);
         RebuildPlan plan = plan(gone("a"), gone("b"), copy("c", 5, 1), wrong);
         assertThat(Objects.requireNonNull(plan.source()).nodeId()).isEqualTo("c");
         assertThat(plan.standings()).containsEntry("d", Standing.WRONG);

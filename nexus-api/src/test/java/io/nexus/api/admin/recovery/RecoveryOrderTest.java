@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The majority of segment 2 comes back while segment 1 is rebuilt. */
-final class RecoveryOrderTest implements RecoveryOrder.Steps {
+final class RecoveryOrderTest implements RecoverySequencer.Steps {
     private final List<String> done = new ArrayList<>();
     private final Set<Integer> lost = new HashSet<>(List.of(1, 2, 3));
     private List<String> losses = List.of();
@@ -75,7 +75,7 @@ final class RecoveryOrderTest implements RecoveryOrder.Steps {
 
     @Test
     void aSegmentThatServesAgainWhenItsTurnComes_isNotRebuilt() throws Exception {
-        assertThatThrownBy(() -> new RecoveryOrder(false, this).run(survey())).hasMessageContaining("not yet");
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey())).hasMessageContaining("not yet");
         assertThat(done)
                 .containsExactly(
                         "inform 0",
@@ -92,7 +92,7 @@ final class RecoveryOrderTest implements RecoveryOrder.Steps {
 
     @Test
     void aSegmentIsSettled_onlyWhenItHasHeardOfItsPools_andNoOtherWaitsForThat() {
-        assertThatThrownBy(() -> new RecoveryOrder(false, this).run(survey())).hasMessageContaining("not yet");
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey())).hasMessageContaining("not yet");
         assertThat(done).contains("settle 3").doesNotContain("settle 1");
         assertThat(done.indexOf("inform 3")).isLessThan(done.indexOf("settle 3"));
     }
@@ -100,7 +100,7 @@ final class RecoveryOrderTest implements RecoveryOrder.Steps {
     @Test
     void aSegmentThatIsLostAgainOnceItIsSettled_holdsUpNoOther_andIsTold() {
         lostAgain = 2;
-        assertThatThrownBy(() -> new RecoveryOrder(false, this).run(List.of(look(2), look(3))))
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(look(2), look(3))))
                 .hasMessageContaining("lost again");
         assertThat(done)
                 .containsSubsequence(
@@ -111,14 +111,14 @@ final class RecoveryOrderTest implements RecoveryOrder.Steps {
     @Test
     void aSegmentThatCannotBeSettled_holdsUpNoOther_andIsSettledAtLast() {
         failures.add("settle 2");
-        assertThatThrownBy(() -> new RecoveryOrder(false, this).run(survey())).hasMessageContaining("not yet");
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey())).hasMessageContaining("not yet");
         assertThat(done).containsSubsequence("settle 2", "rebuild 3", "settle 3", "inform at last 2", "settle 2");
     }
 
     @Test
     void aSegmentThatCannotBeRebuilt_holdsUpNoOther_andIsTold() {
         failures.add("rebuild 3");
-        assertThatThrownBy(() -> new RecoveryOrder(false, this).run(List.of(look(3), look(2))))
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(look(3), look(2))))
                 .hasMessageContaining("did not begin");
         assertThat(done).contains("rebuild 3", "settle 2").doesNotContain("settle 3");
     }
@@ -127,7 +127,7 @@ final class RecoveryOrderTest implements RecoveryOrder.Steps {
     @CsvSource({"read 3, ended before", "decode 3, row of version 99"})
     void aCopyThatCannotBeRead_holdsUpNoOtherSegment_andIsTold(String failure, String why) {
         failures.add(failure);
-        assertThatThrownBy(() -> new RecoveryOrder(false, this).run(List.of(look(3), look(2))))
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(look(3), look(2))))
                 .isInstanceOf(ProblemException.class)
                 .hasMessageContaining("segment 3 broke off: " + why);
         assertThat(done).contains("rebuild 3", "settle 2").doesNotContain("settle 3");
@@ -136,16 +136,16 @@ final class RecoveryOrderTest implements RecoveryOrder.Steps {
     /** Or the others could not hear of their pools. */
     @Test
     void aCatalogueThatWasNotSettled_isSettledFirst_whateverIsAskedFor() throws Exception {
-        new RecoveryOrder(false, this).run(List.of(look(3)));
+        new RecoverySequencer(false, this).run(List.of(look(3)));
         assertThat(done).containsExactly("inform 0", "settle 0", "rebuild 3", "inform 3", "settle 3");
     }
 
     @Test
     void whereSomethingMayBeMissing_nothingBeginsUntilThatIsAccepted() throws Exception {
         losses = List.of("all");
-        assertThatThrownBy(() -> new RecoveryOrder(false, this).run(survey())).isInstanceOf(ProblemException.class);
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey())).isInstanceOf(ProblemException.class);
         assertThat(done).isEmpty();
-        assertThatThrownBy(() -> new RecoveryOrder(true, this).run(survey())).hasMessageContaining("not yet");
+        assertThatThrownBy(() -> new RecoverySequencer(true, this).run(survey())).hasMessageContaining("not yet");
         assertThat(done).hasSize(10);
     }
 }

@@ -141,8 +141,8 @@ class RemoteTailIntegrationTest {
         AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 50, 7, holder, new byte[0], 10, 10, 0);
         OrphanSearch.Found found = new OrphanSearch.Found(new Orphan(pool, unit, row.encode()), holder);
         Incarnation forgotten = new Incarnation(SEGMENT, 2, 77, Position.start(SEGMENT, 1, 9), List.of("gone"), true);
-        Unsettled.pages(forgotten, Map.of(found, CopyFound.gone("", "gone")))
-                .forEach(page -> Unsettled.keep(new RecoveryFiles(data.resolve("recovery")), page));
+        PendingOrphanStore.pages(forgotten, Map.of(found, ReplicaReport.gone("", "gone")))
+                .forEach(page -> PendingOrphanStore.keep(new RecoveryFiles(data.resolve("recovery")), page));
     }
 
     private static void copyTree(Path from, Path to) throws IOException {

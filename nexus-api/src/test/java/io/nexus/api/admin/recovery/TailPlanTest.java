@@ -32,14 +32,14 @@ class TailPlanTest {
         return new Position(1, 1, 9, index, term, index, 0, Digest.ZERO, 0);
     }
 
-    private static CopyFound node(String name, Position rows, LogSummary... logs) {
+    private static ReplicaReport node(String name, Position rows, LogSummary... logs) {
         int hosted = logs.length == 0 ? 0 : logs[0].incarnation();
         long logEnd = logs.length == 0 ? -1 : logs[0].lastIndex();
-        return new CopyFound(name, name, true, rows, true, Branches.NONE, hosted, false, logEnd, 0, false)
+        return new ReplicaReport(name, name, true, rows, true, Branches.NONE, hosted, false, logEnd, 0, false)
                 .withLogs(List.of(logs), GENESIS);
     }
 
-    private static RebuildPlan plan(CopyFound... copies) {
+    private static RebuildPlan plan(ReplicaReport... copies) {
         return RebuildPlan.of(1, REPLICAS, List.of(copies), "", 1, null);
     }
 
@@ -110,7 +110,7 @@ class TailPlanTest {
 
     @Test
     void logAfterAGap_isReportedAsALoss_unlessAnotherNodeHasTheRows() {
-        CopyFound installing = node("a", rows(1, 1), commands(common.copy(), 6).summaryFrom(5));
+        ReplicaReport installing = node("a", rows(1, 1), commands(common.copy(), 6).summaryFrom(5));
 
         assertThat(plan(installing).losses()).anyMatch(loss -> loss.contains("entries 5 to 8 in the log of a"));
         assertThat(text(plan(installing, node("replica", rows(1, 4))).tails().replayed()))
@@ -119,7 +119,7 @@ class TailPlanTest {
 
     @Test
     void survivorThatCannotSendItsLog_isNamed_evenWithoutRows() {
-        CopyFound released = new CopyFound("b", "b", true, null, true, Branches.NONE, 1, false, 36, 0, false);
+        ReplicaReport released = new ReplicaReport("b", "b", true, null, true, Branches.NONE, 1, false, 36, 0, false);
 
         assertThat(plan(node("a", rows(1, 2), common.summary()), released).losses())
                 .anyMatch(loss -> loss.contains("log of b goes on to entry 36") && loss.contains("restart it"));
@@ -145,10 +145,10 @@ class TailPlanTest {
 
     @Test
     void findingsOfARecoveryThatTheCatalogueForgot_areUsed() {
-        Unsettled.Rebuilt forgotten = new Unsettled.Rebuilt(1, 3, 77);
-        Unsettled.Rebuilt settled = new Unsettled.Rebuilt(1, 2, 9);
+        PendingOrphanStore.Rebuilt forgotten = new PendingOrphanStore.Rebuilt(1, 3, 77);
+        PendingOrphanStore.Rebuilt settled = new PendingOrphanStore.Rebuilt(1, 2, 9);
         Position rows = new Position(1, 2, 9, 5, 1, 5, 0, Digest.ZERO, 0);
-        CopyFound survivor = new CopyFound(
+        ReplicaReport survivor = new ReplicaReport(
                 "a",
                 "a",
                 true,

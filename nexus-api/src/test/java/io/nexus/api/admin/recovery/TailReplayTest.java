@@ -11,7 +11,7 @@ import io.nexus.api.admin.recovery.replay.StagedCopies;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.NoPeers;
 import io.nexus.api.replication.FeedListener;
-import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.api.service.TestLog;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Position;
@@ -82,7 +82,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
 
     private RecoveryFiles files;
     private TailReplay replay;
-    private Map<OrphanSearch.Found, CopyFound> conflicts;
+    private Map<OrphanSearch.Found, ReplicaReport> conflicts;
 
     @BeforeEach
     void commitOneAllocation(@TempDir Path dir) {
@@ -174,7 +174,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
                 .extracting(found ->
                         found.owner().subscriber() + " " + found.orphan().unit())
                 .containsExactly("deposed 7", "brief 8");
-        assertThat(conflicts.values()).extracting(CopyFound::name).containsOnly("b");
+        assertThat(conflicts.values()).extracting(ReplicaReport::name).containsOnly("b");
     }
 
     @Test
@@ -269,8 +269,8 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
     }
 
     private RebuildPlan plan() {
-        List<CopyFound> copies = logs.entrySet().stream()
-                .map(each -> new CopyFound(
+        List<ReplicaReport> copies = logs.entrySet().stream()
+                .map(each -> new ReplicaReport(
                         each.getKey(),
                         each.getKey(),
                         true,
@@ -341,12 +341,12 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
     }
 
     @Override
-    public CopyRows open(CopyFound copy, int segment) throws IOException {
-        return CopyRows.open(LocalCluster.NODE, segment, "c", new NoPeers(), store);
+    public ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException {
+        return ReplicaRowCursor.open(LocalCluster.NODE, segment, "c", new NoPeers(), store);
     }
 
     @Override
-    public LogReader log(CopyFound copy, int segment, int incarnation) {
+    public LogReader log(ReplicaReport copy, int segment, int incarnation) {
         return logs.get(copy.nodeId());
     }
 

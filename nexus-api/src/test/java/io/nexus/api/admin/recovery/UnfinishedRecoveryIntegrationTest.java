@@ -166,7 +166,7 @@ final class UnfinishedRecoveryIntegrationTest {
         Identity owner = Identity.of(subscriber);
         AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 5, 7, owner, new byte[0], 10, 10, 0);
         OrphanSearch.Found found = new OrphanSearch.Found(new Orphan(instance, unit, row.encode()), owner);
-        Unsettled.pages(rebuilt, Map.of(found, CopyFound.gone("", "gone")))
+        PendingOrphanStore.pages(rebuilt, Map.of(found, ReplicaReport.gone("", "gone")))
                 .forEach(page -> assertThat(RecoveryPeerServiceGrpc.newBlockingStub(peer)
                                 .keepFound(
                                         page.toBuilder().setClusterId(cluster).build()))

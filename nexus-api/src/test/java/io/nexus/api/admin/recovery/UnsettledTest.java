@@ -27,17 +27,17 @@ class UnsettledTest {
     @TempDir
     Path dir;
 
-    private static Map<OrphanSearch.Found, CopyFound> orphans(int count) {
-        Map<OrphanSearch.Found, CopyFound> orphans = new LinkedHashMap<>();
+    private static Map<OrphanSearch.Found, ReplicaReport> orphans(int count) {
+        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
             Identity owner = Identity.of("s" + i);
             AllocationRow row = new AllocationRow(AllocType.PERMANENT, 1, 1, 5, i, owner, new byte[0], 10, 10, 0);
-            orphans.put(new OrphanSearch.Found(new Orphan(1, i, row.encode()), owner), CopyFound.gone("id", "n3"));
+            orphans.put(new OrphanSearch.Found(new Orphan(1, i, row.encode()), owner), ReplicaReport.gone("id", "n3"));
         }
         return orphans;
     }
 
-    private static List<String> owners(Map<OrphanSearch.Found, CopyFound> orphans) {
+    private static List<String> owners(Map<OrphanSearch.Found, ReplicaReport> orphans) {
         return orphans.keySet().stream()
                 .map(found -> found.owner().subscriber() + found.orphan().unit())
                 .toList();
@@ -48,17 +48,17 @@ class UnsettledTest {
         RecoveryFiles asked = new RecoveryFiles(dir.resolve("asked"));
         RecoveryFiles other = new RecoveryFiles(dir.resolve("other"));
         for (int count : List.of(1, 2_000, 4_500)) {
-            Map<OrphanSearch.Found, CopyFound> orphans = orphans(count);
+            Map<OrphanSearch.Found, ReplicaReport> orphans = orphans(count);
             Incarnation rebuilt = new Incarnation(3, count + 2, 77, REBUILT.parent(), REBUILT.members(), true);
-            List<FoundPage> pages = Unsettled.pages(rebuilt, orphans);
+            List<FoundPage> pages = PendingOrphanStore.pages(rebuilt, orphans);
             for (FoundPage page : pages) {
-                assertThat(Unsettled.found(other, Unsettled.Rebuilt.as(rebuilt)))
+                assertThat(PendingOrphanStore.found(other, PendingOrphanStore.Rebuilt.as(rebuilt)))
                         .as("not all of it yet")
                         .isNull();
-                Unsettled.keep(asked, page);
-                Unsettled.keep(other, Unsettled.page(asked, Unsettled.Rebuilt.as(rebuilt), page.getPage()));
+                PendingOrphanStore.keep(asked, page);
+                PendingOrphanStore.keep(other, PendingOrphanStore.page(asked, PendingOrphanStore.Rebuilt.as(rebuilt), page.getPage()));
             }
-            Map<OrphanSearch.Found, CopyFound> found = Unsettled.found(other, Unsettled.Rebuilt.as(rebuilt));
+            Map<OrphanSearch.Found, ReplicaReport> found = PendingOrphanStore.found(other, PendingOrphanStore.Rebuilt.as(rebuilt));
             assertThat(found).isNotNull();
             assertThat(owners(found)).isEqualTo(owners(orphans));
             assertThat(found.values()).allMatch(copy -> copy.name().equals("n3"));
@@ -69,9 +69,9 @@ class UnsettledTest {
     void anotherIncarnation_isNotTakenForIt() throws IOException {
         RecoveryFiles files = new RecoveryFiles(dir);
         Incarnation twentieth = new Incarnation(3, 20, 77, REBUILT.parent(), REBUILT.members(), true);
-        Unsettled.pages(twentieth, orphans(1)).forEach(page -> Unsettled.keep(files, page));
-        assertThat(Unsettled.found(files, Unsettled.Rebuilt.as(REBUILT))).isNull();
-        assertThat(Unsettled.page(files, Unsettled.Rebuilt.as(REBUILT), 1).getPages())
+        PendingOrphanStore.pages(twentieth, orphans(1)).forEach(page -> PendingOrphanStore.keep(files, page));
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT))).isNull();
+        assertThat(PendingOrphanStore.page(files, PendingOrphanStore.Rebuilt.as(REBUILT), 1).getPages())
                 .isZero();
     }
 
@@ -80,10 +80,10 @@ class UnsettledTest {
     void whatAnAttemptFoundThatFailed_isNotTakenForIt() throws IOException {
         RecoveryFiles files = new RecoveryFiles(dir);
         Incarnation failed = new Incarnation(3, 2, 0, REBUILT.parent(), REBUILT.members(), true);
-        Unsettled.pages(failed, orphans(0)).forEach(page -> Unsettled.keep(files, page));
-        assertThat(Unsettled.found(files, Unsettled.Rebuilt.as(REBUILT))).isNull();
-        Unsettled.pages(REBUILT, orphans(2_500)).forEach(page -> Unsettled.keep(files, page));
-        assertThat(Unsettled.found(files, Unsettled.Rebuilt.as(REBUILT))).hasSize(2_500);
-        assertThat(Unsettled.found(files, Unsettled.Rebuilt.as(failed))).isEmpty();
+        PendingOrphanStore.pages(failed, orphans(0)).forEach(page -> PendingOrphanStore.keep(files, page));
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT))).isNull();
+        PendingOrphanStore.pages(REBUILT, orphans(2_500)).forEach(page -> PendingOrphanStore.keep(files, page));
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT))).hasSize(2_500);
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(failed))).isEmpty();
     }
 }

@@ -6,20 +6,20 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.FakeStore;
-import io.nexus.api.cluster.HeartbeatWire;
-import io.nexus.api.cluster.Layout;
-import io.nexus.api.cluster.PlanWire;
-import io.nexus.api.cluster.bootstrap.Entrance;
+import io.nexus.api.cluster.HeartbeatTransport;
+import io.nexus.api.cluster.TopologyTracker;
+import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.bootstrap.FoundingNode;
-import io.nexus.api.cluster.bootstrap.FoundingPlan;
-import io.nexus.api.cluster.bootstrap.FoundingTerms;
+import io.nexus.api.cluster.bootstrap.InitialTopology;
+import io.nexus.api.cluster.bootstrap.BootstrapConfig;
 import io.nexus.api.cluster.bootstrap.PeerServer;
 import io.nexus.api.cluster.bootstrap.TestTerms;
 import io.nexus.api.cluster.identity.DiskMarks;
-import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.cluster.identity.NodeAddresses;
 import io.nexus.api.cluster.identity.NodeIdentity;
-import io.nexus.api.cluster.identity.Stage;
+import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.peer.v1.HeartbeatReply;
@@ -65,7 +65,7 @@ final class AddressChangeTest {
         }
         PeerAddresses peers =
                 PeerAddresses.of(recorded.stream().map(NodeEntry::peerAddr).toList(), address(0));
-        plan = FoundingPlan.draw(
+        plan = InitialTopology.draw(
                         TestTerms.of(peers), recorded, UUID.randomUUID().toString())
                 .withFeatureLevel(FeatureLevel.LEVEL_1);
     }
@@ -258,8 +258,8 @@ final class AddressChangeTest {
     private final class Node {
         final NodeEntry self;
         final DiskMarks marks;
-        final Entrance entrance;
-        final Layout layout;
+        final BootstrapService entrance;
+        final TopologyTracker layout;
         final PeerChannels channels;
         private final ClusterThreads threads = new ClusterThreads();
         private final PeerServer server;
@@ -268,13 +268,13 @@ final class AddressChangeTest {
             NodeAddresses addresses = addresses(node, advertised);
             self = addresses.entry(recorded.get(node).nodeId());
             NodeIdentity identity = new NodeIdentity(
-                    StoredIdentity.blank(self.nodeId()).with(Stage.FOUNDED, plan), stored -> {}, () -> {});
+                    StoredIdentity.blank(self.nodeId()).with(BootstrapStage.FOUNDED, plan), stored -> {}, () -> {});
             marks = DiskMarks.open(
                     Files.createDirectories(root.resolve(directory)).resolve("marks"), self.nodeId());
-            FoundingTerms terms =
-                    new FoundingTerms(addresses, PeerAddresses.of(peers, advertised), TestTerms.SETTINGS, 3);
-            entrance = new Entrance(identity, terms, threads, marks, Duration.ofMillis(50));
-            layout = new Layout(identity, new FakeStore().segment(0), Runnable::run);
+            BootstrapConfig terms =
+                    new BootstrapConfig(addresses, PeerAddresses.of(peers, advertised), TestTerms.SETTINGS, 3);
+            entrance = new BootstrapService(identity, terms, threads, marks, Duration.ofMillis(50));
+            layout = new TopologyTracker(identity, new FakeStore().segment(0), Runnable::run);
             channels = new PeerChannels(self.nodeId(), layout);
             channels.prefer(entrance.announced());
             int port = Integer.parseInt(listen.substring(listen.lastIndexOf(':') + 1));
@@ -296,9 +296,9 @@ final class AddressChangeTest {
 
         /** An announcer of node 0 whose heartbeats the peer answers. */
         AddressAnnouncer announcerTowards(Node peer) {
-            HeartbeatWire wire = (nodeId, request) -> CompletableFuture.completedFuture(HeartbeatReply.newBuilder()
+            HeartbeatTransport wire = (nodeId, request) -> CompletableFuture.completedFuture(HeartbeatReply.newBuilder()
                     .setNodeId(nodeId)
-                    .setSender(PlanWire.toWire(peer.dials(0)))
+                    .setSender(TopologyMapper.toWire(peer.dials(0)))
                     .build());
             return new AddressAnnouncer(wire, entrance.addressClient(), channels, entrance::refuse);
         }
@@ -315,7 +315,7 @@ final class AddressChangeTest {
         void awaitRefusal(String text) {
             await().atMost(TIMEOUT).until(entrance.inForce()::isDone);
             assertThatThrownBy(entrance.inForce()::join)
-                    .hasCauseInstanceOf(IdentityRefused.class)
+                    .hasCauseInstanceOf(DataDirectoryException.class)
                     .hasMessageContaining(text);
         }
 

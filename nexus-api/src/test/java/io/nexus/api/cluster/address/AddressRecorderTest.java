@@ -3,11 +3,11 @@ package io.nexus.api.cluster.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.FakeStore;
-import io.nexus.api.cluster.Layout;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.TestPlans;
 import io.nexus.api.cluster.bootstrap.TestTerms;
 import io.nexus.api.cluster.identity.NodeIdentity;
-import io.nexus.api.cluster.identity.Stage;
+import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command;
@@ -29,7 +29,7 @@ final class AddressRecorderTest {
             level0.next(level0.nodes(), level0.seats()).withFeatureLevel(FeatureLevel.LEVEL_1);
     private final NodeEntry moved = TestTerms.addresses("new:9002").entry(nodeId);
     private final List<Command> submitted = new ArrayList<>();
-    private Layout layout;
+    private TopologyTracker layout;
     private boolean acceptedByPeers = true;
     private long nanos;
 
@@ -87,8 +87,8 @@ final class AddressRecorderTest {
 
     private AddressRecorder recorder(ClusterPlan plan, NodeEntry configured) {
         NodeIdentity identity =
-                new NodeIdentity(StoredIdentity.blank(nodeId).with(Stage.FOUNDED, plan), stored -> {}, () -> {});
-        layout = new Layout(identity, new FakeStore().segment(0), Runnable::run);
+                new NodeIdentity(StoredIdentity.blank(nodeId).with(BootstrapStage.FOUNDED, plan), stored -> {}, () -> {});
+        layout = new TopologyTracker(identity, new FakeStore().segment(0), Runnable::run);
         CommandRouter leaderless = (segment, commandId, command, deadline) -> {
             submitted.add(command);
             return CompletableFuture.failedFuture(new IllegalStateException("no leader"));

@@ -3,7 +3,7 @@ package io.nexus.api.cluster.bootstrap;
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DiskMarks;
-import io.nexus.api.cluster.identity.HardSettings;
+import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.peer.PeerDialer;
@@ -39,13 +39,13 @@ public final class FoundingNode implements AutoCloseable {
 
     final Path directory;
     final String address;
-    private final HardSettings settings;
+    private final ImmutableSettings settings;
     private final List<String> list;
     private @Nullable Process process;
     private @Nullable Death death;
     private int deathAt;
 
-    FoundingNode(Path directory, String address, List<String> list, HardSettings settings) {
+    FoundingNode(Path directory, String address, List<String> list, ImmutableSettings settings) {
         this.directory = directory;
         this.address = address;
         this.list = list;
@@ -123,11 +123,11 @@ public final class FoundingNode implements AutoCloseable {
         crash();
     }
 
-    private final class Process implements FoundingWire {
+    private final class Process implements BootstrapTransport {
         final NodeIdentity identity;
         final ClusterThreads threads = new ClusterThreads();
-        final GrpcFoundingWire grpc;
-        final Founding founding;
+        final GrpcBootstrapTransport grpc;
+        final BootstrapProtocol founding;
         final PeerServer server;
         volatile boolean dead;
         private int offers;
@@ -135,10 +135,10 @@ public final class FoundingNode implements AutoCloseable {
 
         Process() {
             PeerAddresses peers = PeerAddresses.of(list, address);
-            FoundingTerms terms = TestTerms.of(peers, settings);
+            BootstrapConfig terms = TestTerms.of(peers, settings);
             identity = new DataDirectory(directory).open(settings, terms.self());
-            grpc = new GrpcFoundingWire(new PeerDialer("", identity.nodeId()));
-            founding = new Founding(identity, terms, this, threads.disk(), Duration.ofMillis(30));
+            grpc = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId()));
+            founding = new BootstrapProtocol(identity, terms, this, threads.disk(), Duration.ofMillis(30));
             int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
             server = new PeerServer(
                     new InetSocketAddress("127.0.0.1", port),

@@ -2,9 +2,9 @@ package io.nexus.api.cluster.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.bootstrap.FoundingRules.Action;
-import io.nexus.api.cluster.bootstrap.FoundingRules.Answer;
-import io.nexus.api.cluster.bootstrap.FoundingRules.Verdict;
+import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Action;
+import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Answer;
+import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Verdict;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.peer.v1.HelloReply;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class FoundingRulesTest {
     private static final PeerAddresses PEERS = PeerAddresses.of(List.of("n0", "n1", "n2"), "n0");
 
-    private final FoundingTerms terms = TestTerms.of(PEERS);
+    private final BootstrapConfig terms = TestTerms.of(PEERS);
 
     @Test
     void blankNodes_withNamesOfTheirOwn_areFounded() {
@@ -38,7 +38,7 @@ final class FoundingRulesTest {
     }
 
     private Verdict judge(String nameOfN1, String nameOfN2) {
-        return new FoundingRules(terms)
+        return new BootstrapPolicy(terms)
                 .judge(
                         StoredIdentity.blank("00000000-0000-4000-8000-000000000000"),
                         Map.of(

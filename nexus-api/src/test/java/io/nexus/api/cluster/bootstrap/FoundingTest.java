@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.cluster.bootstrap.FoundingNode.Death;
-import io.nexus.api.cluster.identity.HardSettings;
+import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
@@ -182,7 +182,7 @@ final class FoundingTest {
     void unequalSettings_noCluster_namesTheKey() {
         List<String> all = FoundingNode.freeAddresses(2);
         nodes.add(node(all.get(0), all, TestTerms.SETTINGS));
-        nodes.add(node(all.get(1), all, new HardSettings(null, 24, 7, 1, 20)));
+        nodes.add(node(all.get(1), all, new ImmutableSettings(null, 24, 7, 1, 20)));
         nodes.forEach(FoundingNode::start);
         await("the difference").atMost(LONG).untilAsserted(() -> {
             assertThat(nodes.get(0).reasons())
@@ -210,7 +210,7 @@ final class FoundingTest {
         all.forEach(address -> nodes.add(node(address, all, TestTerms.SETTINGS)));
     }
 
-    private FoundingNode node(String address, List<String> list, HardSettings settings) {
+    private FoundingNode node(String address, List<String> list, ImmutableSettings settings) {
         return new FoundingNode(root.resolve(address.replace(':', '-')), address, list, settings);
     }
 

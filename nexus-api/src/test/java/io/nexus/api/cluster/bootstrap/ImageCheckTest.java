@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReport.Copy;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
-import io.nexus.api.cluster.heartbeat.OldDisks;
-import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.heartbeat.RolledBackPeers;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.peer.v1.DiskMark;
 import io.nexus.api.peer.v1.HeardTerm;
@@ -23,11 +23,11 @@ final class ImageCheckTest {
     @TempDir
     private Path dir;
 
-    private ImageCheck check;
+    private DiskRollbackCheck check;
 
     @BeforeEach
     void open() {
-        check = new ImageCheck(DiskMarks.open(dir.resolve("marks"), "me"), new OldDisks(), () -> Map.of(0, 4L, 3, 7L));
+        check = new DiskRollbackCheck(DiskMarks.open(dir.resolve("marks"), "me"), new RolledBackPeers(), () -> Map.of(0, 4L, 3, 7L));
     }
 
     @Test
@@ -67,7 +67,7 @@ final class ImageCheckTest {
     /** It may have stopped before it wrote the newest one down. */
     @Test
     void termsTold_areThoseThatWereToldTwice() {
-        PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, () -> 1, id -> id);
+        FailureDetector watch = new FailureDetector(HeartbeatSettings.DEFAULT, () -> 1, id -> id);
         watch.watch(List.of("x"));
         watch.answered(report(5));
         assertThat(watch.termsTold("x")).isEmpty();

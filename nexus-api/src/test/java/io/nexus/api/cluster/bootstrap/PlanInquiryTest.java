@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.KeptSeats;
 import io.nexus.api.cluster.PeerReport;
-import io.nexus.api.cluster.PlanWire;
+import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.TestPlans;
 import io.nexus.api.cluster.address.AnnouncedAddresses;
 import io.nexus.api.peer.v1.FoundReply;
@@ -29,7 +29,7 @@ final class PlanInquiryTest extends KeptSeats {
     private final NodeEntry newcomer = TestPlans.entry("m9:9002");
     private final List<String> asked = new ArrayList<>();
     private ClusterPlan told;
-    private PlanInquiry inquiry;
+    private TopologyPoller inquiry;
 
     @BeforeEach
     void returnWithTheOldPlan() {
@@ -45,7 +45,7 @@ final class PlanInquiryTest extends KeptSeats {
                         .toList());
         told = TestPlans.next(founding, nodes, seats);
         watch.watch(List.of(founding.nodes().get(1).nodeId()));
-        inquiry = new PlanInquiry(self, layout, watch, new Wire(), new AnnouncedAddresses());
+        inquiry = new TopologyPoller(self, layout, watch, new Wire(), new AnnouncedAddresses());
     }
 
     @Test
@@ -81,14 +81,14 @@ final class PlanInquiryTest extends KeptSeats {
         inquiry.look();
     }
 
-    private final class Wire implements FoundingWire {
+    private final class Wire implements BootstrapTransport {
         @Override
         public CompletableFuture<ReplaceReply> replace(String address, ReplaceRequest request) {
             asked.add(address);
             assertThat(request.getNode().getNodeId()).isEqualTo(SELF);
             return CompletableFuture.completedFuture(ReplaceReply.newBuilder()
                     .setAccepted(true)
-                    .setPlan(PlanWire.toWire(told))
+                    .setPlan(TopologyMapper.toWire(told))
                     .build());
         }
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.FakeGroups;
 import io.nexus.api.cluster.FakeStore;
-import io.nexus.api.cluster.Layout;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.PeerReport;
-import io.nexus.api.cluster.PlanWire;
+import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.TestPlans;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
-import io.nexus.api.cluster.heartbeat.PeerWatch;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.error.Problem;
@@ -21,7 +21,7 @@ import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.HelloRequest;
 import io.nexus.api.peer.v1.ReplaceReply;
 import io.nexus.api.peer.v1.ReplaceRequest;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -42,30 +42,30 @@ final class SeatHandoverTest {
 
     private final FakeStore store = new FakeStore();
     private final NodeIdentity identity = new NodeIdentity(StoredIdentity.blank(SELF), saved -> {}, () -> {});
-    private final PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, () -> 1, id -> id);
+    private final FailureDetector watch = new FailureDetector(HeartbeatSettings.DEFAULT, () -> 1, id -> id);
     private final ClusterPlan plan = TestPlans.plan(SELF, "n0:9002", 3);
     private final NodeEntry lost = plan.nodes().get(1);
     private final NodeEntry fresh = TestPlans.entry(lost.peerAddr());
     private final List<Long> ids = new ArrayList<>();
     private final List<Command> commands = new ArrayList<>();
-    private CompletableFuture<Decided> decision =
-            CompletableFuture.completedFuture(new Decided(Outcome.Accepted.CHANGED, new Token(0, 1, 1)));
+    private CompletableFuture<CommandResult> decision =
+            CompletableFuture.completedFuture(new CommandResult(Outcome.Accepted.CHANGED, new Token(0, 1, 1)));
     private CompletableFuture<HelloReply> hello = CompletableFuture.completedFuture(HelloReply.newBuilder()
-            .setNode(PlanWire.toWire(fresh))
+            .setNode(TopologyMapper.toWire(fresh))
             .setBlank(true)
             .build());
-    private Layout layout;
-    private SeatHandover handover;
+    private TopologyTracker layout;
+    private NodeReplacementHandler handover;
 
     @BeforeEach
     void assemble() {
         identity.replace(plan);
-        layout = new Layout(identity, store.segment(0), Runnable::run);
+        layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
         watch.watch(plan.nodes().stream()
                 .map(NodeEntry::nodeId)
                 .filter(id -> !id.equals(SELF))
                 .toList());
-        handover = new SeatHandover(
+        handover = new NodeReplacementHandler(
                 new LocalState(SELF, new FakeGroups(), store, segment -> true, () -> 1),
                 layout,
                 watch,
@@ -91,7 +91,7 @@ final class SeatHandoverTest {
         layout.refresh();
         ReplaceReply reply = replace(fresh);
         assertThat(reply.getAccepted()).isTrue();
-        assertThat(PlanWire.fromWire(reply.getPlan())).isEqualTo(next);
+        assertThat(TopologyMapper.fromWire(reply.getPlan())).isEqualTo(next);
         assertThat(ids).hasSize(2);
     }
 
@@ -114,7 +114,7 @@ final class SeatHandoverTest {
     @Test
     void replace_anotherNodeAtTheAddress_isRefused() {
         hello = CompletableFuture.completedFuture(
-                HelloReply.newBuilder().setNode(PlanWire.toWire(lost)).build());
+                HelloReply.newBuilder().setNode(TopologyMapper.toWire(lost)).build());
         assertRefused(fresh, "another node than the one that asks");
         hello = CompletableFuture.failedFuture(new TimeoutException());
         assertRefused(fresh, "timeout");
@@ -125,7 +125,7 @@ final class SeatHandoverTest {
         decision = CompletableFuture.failedFuture(new ProblemException(Problem.of(Reason.NO_LEADER, "no leader now")));
         assertThat(replace(fresh).getRefusal()).contains("no leader now");
         decision = CompletableFuture.completedFuture(
-                new Decided(Outcome.Rejected.because(Reason.INVALID_FIELD, "not in the cluster"), new Token(0, 1, 1)));
+                new CommandResult(Outcome.Rejected.because(Reason.INVALID_FIELD, "not in the cluster"), new Token(0, 1, 1)));
         assertThat(replace(fresh).getRefusal()).contains("not in the cluster");
     }
 
@@ -138,12 +138,12 @@ final class SeatHandoverTest {
 
     private ReplaceReply replace(NodeEntry node) {
         return handover.replace(ReplaceRequest.newBuilder()
-                        .setNode(PlanWire.toWire(node))
+                        .setNode(TopologyMapper.toWire(node))
                         .build())
                 .join();
     }
 
-    private final class Wire implements FoundingWire {
+    private final class Wire implements BootstrapTransport {
         @Override
         public CompletableFuture<HelloReply> hello(String address, HelloRequest request) {
             return hello;

@@ -1,21 +1,21 @@
 package io.nexus.api.cluster.bootstrap;
 
-import io.nexus.api.cluster.identity.HardSettings;
+import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeAddresses;
 import io.nexus.api.common.PeerAddresses;
 
 /** Terms that tests found clusters with. */
 public final class TestTerms {
-    public static final HardSettings SETTINGS = new HardSettings(null, 12, 7, HardSettings.FORMAT_VERSION, 20);
+    public static final ImmutableSettings SETTINGS = new ImmutableSettings(null, 12, 7, ImmutableSettings.FORMAT_VERSION, 20);
 
     private TestTerms() {}
 
-    public static FoundingTerms of(PeerAddresses peers) {
+    public static BootstrapConfig of(PeerAddresses peers) {
         return of(peers, SETTINGS);
     }
 
-    static FoundingTerms of(PeerAddresses peers, HardSettings settings) {
-        return new FoundingTerms(addresses(peers.self()), peers, settings, 3);
+    static BootstrapConfig of(PeerAddresses peers, ImmutableSettings settings) {
+        return new BootstrapConfig(addresses(peers.self()), peers, settings, 3);
     }
 
     public static NodeAddresses addresses(String peerAddr) {

@@ -13,8 +13,8 @@ final class FreshnessTest {
 
     private final FakeStore store = new FakeStore();
     private long now = -TimeUnit.DAYS.toNanos(400);
-    private final Freshness freshness =
-            new Freshness(segment -> store.segment(segment).position(), () -> now);
+    private final FreshnessTracker freshness =
+            new FreshnessTracker(segment -> store.segment(segment).position(), () -> now);
 
     @Test
     void staleness_nothingHeard_isUnknown() {
@@ -100,7 +100,7 @@ final class FreshnessTest {
             Random random = new Random(seed);
             FakeStore copy = new FakeStore();
             long[] clock = {random.nextLong() / 4};
-            Freshness bound = new Freshness(segment -> copy.segment(segment).position(), () -> clock[0]);
+            FreshnessTracker bound = new FreshnessTracker(segment -> copy.segment(segment).position(), () -> clock[0]);
             TreeMap<Long, Long> acknowledgedAt = new TreeMap<>();
             long head = 0;
             long here = 0;

@@ -150,7 +150,7 @@ final class MajorityProofProperties {
         }
 
         private void beat(Node node) {
-            ProofRound round = node.proof.begin(List.of(SEGMENT));
+            QuorumRound round = node.proof.begin(List.of(SEGMENT));
             long newestAtRound = newestLeaderTerm;
             node.newestAtRound.put(round.sentNanos(), newestAtRound);
             for (Node other : nodes) {
@@ -166,13 +166,13 @@ final class MajorityProofProperties {
             private final FakeGroups groups = new FakeGroups();
             private final TurnExecutor thread = new TurnExecutor();
             private final Map<Long, Long> newestAtRound = new HashMap<>();
-            private final MajorityProof proof;
+            private final QuorumLeadershipCheck proof;
             private long term;
 
             Node(String name) {
                 this.name = name;
                 LocalState self = new LocalState(name, groups, new FakeStore(), segment -> true, () -> now);
-                proof = new MajorityProof(
+                proof = new QuorumLeadershipCheck(
                         self,
                         (to, request) -> send(node(to), request.getClaimsList()),
                         new EventThread(thread),

@@ -24,10 +24,10 @@ final class MajorityProofTest {
     private final FakeGroups groups = new FakeGroups();
     private final TurnExecutor thread = new TurnExecutor();
     private final List<Sent> sent = new ArrayList<>();
-    private final List<MajorityProof.Proof> proven = new ArrayList<>();
+    private final List<QuorumLeadershipCheck.Proof> proven = new ArrayList<>();
     private long now = 1;
 
-    private final MajorityProof proof = new MajorityProof(
+    private final QuorumLeadershipCheck proof = new QuorumLeadershipCheck(
             new LocalState("a", groups, new FakeStore(), segment -> true, () -> now),
             (node, request) -> {
                 Sent each = new Sent(node, request, new CompletableFuture<>());
@@ -61,7 +61,7 @@ final class MajorityProofTest {
         sent.get(1).agree();
         thread.runAll();
         assertThat(answer).isCompletedWithValue(true);
-        assertThat(proof.proof(1)).isEqualTo(new MajorityProof.Proof(7, 1));
+        assertThat(proof.proof(1)).isEqualTo(new QuorumLeadershipCheck.Proof(7, 1));
     }
 
     @Test
@@ -201,7 +201,7 @@ final class MajorityProofTest {
     void confirm_heartbeatRoundAfterTheQuestion_counts() {
         groups.leads(1, 7, "a", MEMBERS);
         CompletableFuture<Boolean> answer = ask(1);
-        ProofRound beat = proof.begin(List.of(0, 1, 2));
+        QuorumRound beat = proof.begin(List.of(0, 1, 2));
         proof.agreed(beat, "c", List.of(1));
         assertThat(answer).isCompletedWithValue(true);
     }
@@ -209,7 +209,7 @@ final class MajorityProofTest {
     @Test
     void confirm_afterStop_isFalse() {
         groups.leads(1, 7, "a", MEMBERS);
-        MajorityProof stopped = new MajorityProof(
+        QuorumLeadershipCheck stopped = new QuorumLeadershipCheck(
                 new LocalState("a", groups, new FakeStore(), segment -> true, () -> now),
                 (node, request) -> new CompletableFuture<>(),
                 new EventThread(stoppedThread()),

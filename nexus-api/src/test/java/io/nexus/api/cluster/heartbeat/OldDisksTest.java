@@ -2,9 +2,9 @@ package io.nexus.api.cluster.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.cluster.HeartbeatWire;
+import io.nexus.api.cluster.HeartbeatTransport;
 import io.nexus.api.cluster.identity.DiskMarks;
-import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.peer.v1.DiskMark;
 import io.nexus.api.peer.v1.HeartbeatReply;
 import io.nexus.api.peer.v1.HeartbeatRequest;
@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class OldDisksTest {
     private static final ClusterPlan THREE = plan(List.of("a", "b", "me"));
 
-    private final OldDisks old = new OldDisks();
+    private final RolledBackPeers old = new RolledBackPeers();
     private final List<HeartbeatRequest> sent = new ArrayList<>();
     private final List<Runnable> later = new ArrayList<>();
-    private final List<IdentityRefused> refused = new ArrayList<>();
+    private final List<DataDirectoryException> refused = new ArrayList<>();
 
     @TempDir
     private Path dir;
@@ -95,12 +95,12 @@ final class OldDisksTest {
     /** To nodes that do not know what they told. */
     private void beat(String... nodes) {
         DiskMarks marks = DiskMarks.open(dir.resolve("marks"), "me");
-        HeartbeatWire network = (node, request) -> {
+        HeartbeatTransport network = (node, request) -> {
             sent.add(request);
             return CompletableFuture.completedFuture(
                     HeartbeatReply.newBuilder().setForgot(true).build());
         };
-        MarkedWire wire = new MarkedWire(network, marks, old, () -> THREE, later::add, refused::add);
+        DiskMarkTransport wire = new DiskMarkTransport(network, marks, old, () -> THREE, later::add, refused::add);
         for (String node : nodes) {
             marks.heard(
                     DiskMark.newBuilder().setNodeId(node).setRun(1).setCount(9).build());

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class PeerWatchTest {
     private long now;
-    private final PeerWatch watch = new PeerWatch(HeartbeatSettings.DEFAULT, () -> now, id -> id);
+    private final FailureDetector watch = new FailureDetector(HeartbeatSettings.DEFAULT, () -> now, id -> id);
 
     @Test
     void liveness_neverAnswered_isSuspectThenDown() {

@@ -24,20 +24,20 @@ final class DataDirectoryAddressTest {
 
     @Test
     void atLevel0_aMoveIsRefused_withBothRemedies() throws IOException {
-        store(3, FeatureLevel.BASE, Stage.FOUNDED);
+        store(3, FeatureLevel.BASE, BootstrapStage.FOUNDED);
         assertRefused(NEW, "nexus upgrade finalize", "If the old address is gone", "nexus remove --dead name-old:9002");
         assertOpens(new NodeAddresses("renamed", OLD.peerAddr(), OLD.raftAddr(), "old:1", "old:2"));
     }
 
     @Test
     void atLevel0_aSingleNodeOpensAtAnyAddress() throws IOException {
-        store(1, FeatureLevel.BASE, Stage.FOUNDED);
+        store(1, FeatureLevel.BASE, BootstrapStage.FOUNDED);
         assertOpens(NEW);
     }
 
     @Test
     void atLevel1_aMoveIsAllowed_unlessItConflicts() throws IOException {
-        store(3, FeatureLevel.LEVEL_1, Stage.FOUNDED);
+        store(3, FeatureLevel.LEVEL_1, BootstrapStage.FOUNDED);
         assertOpens(NEW);
         assertRefused(TestTerms.addresses("m1:9002"), "m1:9002 belongs to node name-m1:9002");
         assertRefused(new NodeAddresses("n", "127.0.0.1:2", "127.0.0.1:3", "x:0", "x:1"), "set cluster.advertise_host");
@@ -45,11 +45,11 @@ final class DataDirectoryAddressTest {
 
     @Test
     void duringBootstrap_aMoveIsRefused() throws IOException {
-        store(3, FeatureLevel.LEVEL_1, Stage.FORMING);
+        store(3, FeatureLevel.LEVEL_1, BootstrapStage.FORMING);
         assertRefused(NEW, "has not finished joining");
     }
 
-    private void store(int nodes, int level, Stage stage) throws IOException {
+    private void store(int nodes, int level, BootstrapStage stage) throws IOException {
         new IdentityFile(root, "node.json")
                 .write(StoredIdentity.blank(nodeId)
                         .with(
@@ -67,7 +67,7 @@ final class DataDirectoryAddressTest {
     private void assertRefused(NodeAddresses addresses, String... texts) {
         assertThatThrownBy(() -> new DataDirectory(root).open(TestTerms.SETTINGS, addresses))
                 .isInstanceOfSatisfying(
-                        IdentityRefused.class,
+                        DataDirectoryException.class,
                         refused -> assertThat(refused.byConfiguration()).isTrue())
                 .hasMessageContainingAll(texts);
     }

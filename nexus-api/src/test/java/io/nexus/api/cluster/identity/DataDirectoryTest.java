@@ -26,7 +26,7 @@ final class DataDirectoryTest {
         String nodeId = withIdentity(NodeIdentity::nodeId);
         assertThat(nodeId).hasSize(36);
         assertThat(withIdentity(NodeIdentity::nodeId)).isEqualTo(nodeId);
-        assertThat(withIdentity(NodeIdentity::stage)).isEqualTo(Stage.BLANK);
+        assertThat(withIdentity(NodeIdentity::stage)).isEqualTo(BootstrapStage.BLANK);
     }
 
     @Test
@@ -48,7 +48,7 @@ final class DataDirectoryTest {
             identity.keep(next(plan));
             return null;
         });
-        assertThat(withIdentity(NodeIdentity::stage)).isEqualTo(Stage.FOUNDED);
+        assertThat(withIdentity(NodeIdentity::stage)).isEqualTo(BootstrapStage.FOUNDED);
         assertThat(withIdentity(NodeIdentity::groups)).isEqualTo(Set.of(0, 1, 2));
         assertThat(withIdentity(NodeIdentity::plan)).isEqualTo(next(plan));
     }
@@ -81,7 +81,7 @@ final class DataDirectoryTest {
             assertThat(first.nodeId()).isNotEmpty();
             assertThatThrownBy(() -> open(TestTerms.SETTINGS))
                     .isInstanceOfSatisfying(
-                            IdentityRefused.class,
+                            DataDirectoryException.class,
                             refused -> assertThat(refused.byConfiguration()).isFalse())
                     .hasMessageContaining("Another process");
         }
@@ -91,7 +91,7 @@ final class DataDirectoryTest {
     void open_identityMissingBesideData_isRefused() throws IOException {
         fill();
         assertThatThrownBy(() -> open(TestTerms.SETTINGS))
-                .isInstanceOf(IdentityRefused.class)
+                .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("node.json is missing");
     }
 
@@ -117,19 +117,19 @@ final class DataDirectoryTest {
     @Test
     void open_otherHardSettings_nameKeyAndBothValues() throws IOException {
         found();
-        assertThatThrownBy(() -> open(new HardSettings(null, 24, 7, 2, 20)))
+        assertThatThrownBy(() -> open(new ImmutableSettings(null, 24, 7, 2, 20)))
                 .isInstanceOfSatisfying(
-                        IdentityRefused.class,
+                        DataDirectoryException.class,
                         refused -> assertThat(refused.byConfiguration()).isTrue())
                 .hasMessageContaining("cluster.segments is 12")
                 .hasMessageContaining("24 in the configuration");
-        assertThatThrownBy(() -> open(new HardSettings(null, 12, 8, 2, 20))).hasMessageContaining("hash seed is 7");
-        assertThatThrownBy(() -> open(new HardSettings(null, 12, 7, 3, 20)))
+        assertThatThrownBy(() -> open(new ImmutableSettings(null, 12, 8, 2, 20))).hasMessageContaining("hash seed is 7");
+        assertThatThrownBy(() -> open(new ImmutableSettings(null, 12, 7, 3, 20)))
                 .hasMessageContaining("format version is 2");
-        assertThatThrownBy(() -> open(new HardSettings(null, 12, 7, 2, 150)))
+        assertThatThrownBy(() -> open(new ImmutableSettings(null, 12, 7, 2, 150)))
                 .hasMessageContaining("hashring.virtual_nodes is 20");
         String other = "00000000-0000-0000-0000-00000000000f";
-        assertThatThrownBy(() -> open(new HardSettings(other, 12, 7, 2, 20))).hasMessageContaining(other);
+        assertThatThrownBy(() -> open(new ImmutableSettings(other, 12, 7, 2, 20))).hasMessageContaining(other);
     }
 
     @Test
@@ -146,7 +146,7 @@ final class DataDirectoryTest {
         for (String damage : List.of("", "{", "{\"format\": 2}", "[]", "{\"nodeId\": \"x\", \"stage\": \"BLANK\"}")) {
             Files.writeString(root.resolve("node.json"), damage);
             assertThatThrownBy(() -> open(TestTerms.SETTINGS))
-                    .isInstanceOf(IdentityRefused.class)
+                    .isInstanceOf(DataDirectoryException.class)
                     .hasMessageContaining("cannot be read");
         }
     }
@@ -184,7 +184,7 @@ final class DataDirectoryTest {
         return TestPlans.next(plan, plan.nodes(), plan.seats());
     }
 
-    private NodeIdentity open(HardSettings settings) {
+    private NodeIdentity open(ImmutableSettings settings) {
         return new DataDirectory(root).open(settings, TestTerms.addresses(ADDRESS));
     }
 

@@ -12,13 +12,13 @@ final class JoinOrderFileTest {
 
     @Test
     void order_isThereUntilItWasCarriedOut() {
-        JoinOrderFile file = new JoinOrderFile(directory.resolve("data"));
+        JoinInstructionFile file = new JoinInstructionFile(directory.resolve("data"));
         assertThat(file.read()).isEmpty();
         file.delete();
-        JoinOrder order = new JoinOrder("n1:9000", "secret");
-        file.write(new JoinOrder("n0:9000", "older"));
+        JoinInstruction order = new JoinInstruction("n1:9000", "secret");
+        file.write(new JoinInstruction("n0:9000", "older"));
         file.write(order);
-        assertThat(new JoinOrderFile(directory.resolve("data")).read()).contains(order);
+        assertThat(new JoinInstructionFile(directory.resolve("data")).read()).contains(order);
         assertThat(order.toString()).doesNotContain("secret");
         file.delete();
         assertThat(file.read()).isEmpty();

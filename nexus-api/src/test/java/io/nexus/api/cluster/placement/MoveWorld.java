@@ -3,7 +3,7 @@ package io.nexus.api.cluster.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.placement.Sight.NodeSight;
+import io.nexus.api.cluster.placement.PlacementSnapshot.NodeSight;
 import io.nexus.api.cluster.ring.HashRing;
 import io.nexus.api.cluster.ring.RingPlanner;
 import io.nexus.crdt.Position;
@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
 
 /**
  * A cluster in which only placement matters: the real rules of the meta group and of this package over nodes that start
- * and remove groups, and leaders that change members, as {@code SeatKeeper} does it. Who proposes may look at a sight
+ * and remove groups, and leaders that change members, as {@code ReplicaReconciler} does it. Who proposes may look at a sight
  * that is old, and is another one every time.
  */
 final class MoveWorld {
@@ -57,8 +57,8 @@ final class MoveWorld {
     private final Set<String> dead = new TreeSet<>();
     private final Set<String> unreached = new TreeSet<>();
     private final Set<String> shutOut = new TreeSet<>();
-    private final WantedSeats wanted = new WantedSeats(new PlacementSettings(MEMBERS, DELAY));
-    private final List<Sight> sights = new ArrayList<>();
+    private final TargetPlacement wanted = new TargetPlacement(new PlacementSettings(MEMBERS, DELAY));
+    private final List<PlacementSnapshot> sights = new ArrayList<>();
     private long seq;
     private int made;
 
@@ -182,7 +182,7 @@ final class MoveWorld {
 
     /** One thing at random: somebody does his part, or somebody proposes, perhaps late. */
     void step() {
-        Sight now = sight();
+        PlacementSnapshot now = sight();
         sights.add(now);
         if (sights.size() > 4) {
             sights.remove(0);
@@ -194,9 +194,9 @@ final class MoveWorld {
         }
     }
 
-    private void propose(Sight sight) {
-        Optional<? extends Command> command = new Progress(wanted).next(sight);
-        command = command.isPresent() ? command : new NextMove(wanted).choose(sight);
+    private void propose(PlacementSnapshot sight) {
+        Optional<? extends Command> command = new ProgressEvaluator(wanted).next(sight);
+        command = command.isPresent() ? command : new MoveSelector(wanted).choose(sight);
         command.ifPresent(this::decide);
     }
 
@@ -244,7 +244,7 @@ final class MoveWorld {
 
     /* --------------- what is seen --------------- */
 
-    Sight sight() {
+    PlacementSnapshot sight() {
         ClusterPlan plan = plan();
         Map<String, NodeSight> nodes = new TreeMap<>();
         for (NodeEntry entry : plan.nodes()) {
@@ -262,15 +262,15 @@ final class MoveWorld {
         }
         Map<Integer, Set<String>> said = new HashMap<>();
         members.forEach((segment, group) -> said.put(segment, Set.copyOf(group)));
-        return new Sight(plan, changes(), nodes, said, Set.copyOf(shutOut));
+        return new PlacementSnapshot(plan, changes(), nodes, said, Set.copyOf(shutOut));
     }
 
     /** Nothing is left to do, and the plan, the groups and the ring agree. */
     boolean settled() {
-        Sight sight = sight();
+        PlacementSnapshot sight = sight();
         return sight.changes().moves().isEmpty()
-                && new Progress(wanted).next(sight).isEmpty()
-                && new NextMove(wanted).choose(sight).isEmpty()
+                && new ProgressEvaluator(wanted).next(sight).isEmpty()
+                && new MoveSelector(wanted).choose(sight).isEmpty()
                 && sight.segments()
                         .allMatch(segment -> Set.copyOf(sight.seats(segment)).equals(members.get(segment)))
                 && sight.plan().nodes().stream().allMatch(entry -> isTidy(entry.nodeId()));

@@ -3,7 +3,7 @@ package io.nexus.api.cluster.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.placement.Sight.NodeSight;
+import io.nexus.api.cluster.placement.PlacementSnapshot.NodeSight;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
 import io.nexus.statemachine.command.Command.MarkNode;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class NextMoveTest {
     private static final Duration DELAY = Duration.ofMinutes(5);
 
-    private final WantedSeats wanted = new WantedSeats(new PlacementSettings(3, DELAY));
+    private final TargetPlacement wanted = new TargetPlacement(new PlacementSettings(3, DELAY));
     private final Map<String, NodeSight> nodes = new TreeMap<>();
     private ClusterPlan plan = plan("a", "b", "c", "d");
     private ClusterChanges changes = ClusterChanges.NONE;
@@ -237,19 +237,19 @@ final class NextMoveTest {
     }
 
     private Optional<RosterCommand> next() {
-        return new NextMove(wanted).choose(sight());
+        return new MoveSelector(wanted).choose(sight());
     }
 
     private Optional<RosterCommand> progress() {
-        return new Progress(wanted).next(sight());
+        return new ProgressEvaluator(wanted).next(sight());
     }
 
-    private Degraded degraded() {
-        return Degraded.of(sight(), wanted);
+    private Degradation degraded() {
+        return Degradation.of(sight(), wanted);
     }
 
-    private Sight sight() {
-        return new Sight(plan, changes, nodes, members, shutOut);
+    private PlacementSnapshot sight() {
+        return new PlacementSnapshot(plan, changes, nodes, members, shutOut);
     }
 
     private void up(String node, int... hosted) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.KeptSeats;
 import io.nexus.api.cluster.TestPlans;
-import io.nexus.api.cluster.identity.Stage;
+import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Reason;
@@ -24,7 +24,7 @@ final class SeatKeeperFoundingTest extends KeptSeats {
         disk.runAll();
         assertThat(established).isCompleted();
         assertThat(done).hasSize(13).first().asString().startsWith("create 0 [").contains(SELF);
-        assertThat(identity.stage()).isEqualTo(Stage.FOUNDED);
+        assertThat(identity.stage()).isEqualTo(BootstrapStage.FOUNDED);
         assertThat(identity.groups()).hasSize(13);
     }
 
@@ -50,7 +50,7 @@ final class SeatKeeperFoundingTest extends KeptSeats {
         keeper.establish(disk);
         disk.runAll();
         assertThat(done).hasSize(13).allMatch(each -> each.startsWith("empty "));
-        assertThat(identity.stage()).isEqualTo(Stage.FOUNDED);
+        assertThat(identity.stage()).isEqualTo(BootstrapStage.FOUNDED);
     }
 
     @Test
@@ -62,7 +62,7 @@ final class SeatKeeperFoundingTest extends KeptSeats {
         CompletableFuture<Void> established = keeper.establish(disk);
         disk.runAll();
         assertThat(established).isCompletedExceptionally();
-        assertThat(identity.stage()).isEqualTo(Stage.FORMING);
+        assertThat(identity.stage()).isEqualTo(BootstrapStage.FORMING);
     }
 
     /* --------------- the founding act --------------- */

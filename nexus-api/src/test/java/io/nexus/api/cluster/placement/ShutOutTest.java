@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A seat of segment 1 goes from a to d, and one of segment 2 as well. */
 final class ShutOutTest {
-    private final ShutOut shutOut = new ShutOut(Duration.ofMinutes(5));
+    private final PlacementBackoff shutOut = new PlacementBackoff(Duration.ofMinutes(5));
     private final Map<Integer, Set<String>> members = new HashMap<>();
     private final ClusterChanges moves =
             ClusterChanges.NONE.begin(1, "a", "d", Phase.SWITCH, 0).begin(2, "a", "d", Phase.SWITCH, 0);

@@ -3,10 +3,10 @@ package io.nexus.api.raft.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.metrics.Meters;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
-import io.nexus.api.raft.GroupLog.Standing;
-import io.nexus.api.raft.Refusal;
+import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.codec.CommandCodec;
@@ -44,13 +44,13 @@ class SegmentBatcherProperties {
         }
     }
 
-    private static final class Run implements Attempt.Answers {
+    private static final class Run implements CommandAttempt.Answers {
         private final Random random;
         private final FakeLog log = new FakeLog();
         private final Queue<Runnable> proposer = new ArrayDeque<>();
         private final Queue<Runnable> replies = new ArrayDeque<>();
         private final SegmentBatcher batcher;
-        private final List<Attempt> attempts = new ArrayList<>();
+        private final List<CommandAttempt> attempts = new ArrayList<>();
         private final Map<Long, String> ends = new HashMap<>();
         private final Set<Integer> open = new HashSet<>();
         private final Set<Long> applied = new HashSet<>();
@@ -63,7 +63,7 @@ class SegmentBatcherProperties {
                     1,
                     log,
                     proposer::add,
-                    new Waves((task, nanos) -> proposer.add(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
+                    new BatchScheduler((task, nanos) -> proposer.add(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
                     replies::add,
                     () -> OptionalLong.of(random.nextInt(1_000)),
                     limits,
@@ -76,7 +76,7 @@ class SegmentBatcherProperties {
                 check();
             }
             finish();
-            for (Attempt attempt : attempts) {
+            for (CommandAttempt attempt : attempts) {
                 long id = attempt.envelope().commandId();
                 assertThat(ends).as("end of attempt %s", id).containsKey(id);
                 boolean open = ends.get(id).equals("decided") || ends.get(id).equals("UNKNOWN");
@@ -105,7 +105,7 @@ class SegmentBatcherProperties {
             long id = attempts.size();
             Command command = new Command.FindPool("x".repeat(random.nextInt(80)));
             long deadline = System.nanoTime() + (random.nextInt(6) == 0 ? -1 : TimeUnit.MINUTES.toNanos(1));
-            Attempt attempt = new Attempt(1, new Envelope(id, command), CommandCodec.encode(command), deadline, this);
+            CommandAttempt attempt = new CommandAttempt(1, new Envelope(id, command), CommandCodec.encode(command), deadline, this);
             attempts.add(attempt);
             batcher.offer(attempt);
         }
@@ -138,7 +138,7 @@ class SegmentBatcherProperties {
 
         private void withdraw() {
             if (!attempts.isEmpty()) {
-                Attempt attempt = attempts.get(random.nextInt(attempts.size()));
+                CommandAttempt attempt = attempts.get(random.nextInt(attempts.size()));
                 if (!ends.containsKey(attempt.envelope().commandId()) && attempt.withdraw()) {
                     end(attempt, "withdrawn");
                 }
@@ -177,7 +177,7 @@ class SegmentBatcherProperties {
             return TimeUnit.SECONDS.toNanos(4);
         }
 
-        private void end(Attempt attempt, String how) {
+        private void end(CommandAttempt attempt, String how) {
             String before = ends.put(attempt.envelope().commandId(), how);
             assertThat(before)
                     .as("another end of %s: %s", attempt.envelope(), how)
@@ -185,12 +185,12 @@ class SegmentBatcherProperties {
         }
 
         @Override
-        public void decided(Attempt attempt, Decided decided) {
+        public void decided(CommandAttempt attempt, CommandResult decided) {
             end(attempt, "decided");
         }
 
         @Override
-        public void refused(Attempt attempt, Refusal refusal) {
+        public void refused(CommandAttempt attempt, SubmitRefusal refusal) {
             end(attempt, refusal.failure().name());
         }
     }

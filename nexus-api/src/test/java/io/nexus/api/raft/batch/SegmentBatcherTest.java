@@ -3,10 +3,10 @@ package io.nexus.api.raft.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.metrics.Meters;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
-import io.nexus.api.raft.GroupLog.Standing;
-import io.nexus.api.raft.Refusal;
+import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.batch.SegmentBatcher.Limits;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
@@ -275,7 +275,7 @@ class SegmentBatcherTest {
     @Test
     void take_withdrawn_isNeitherProposedNorAnswered() {
         SegmentBatcher batcher = batcher(SMALL);
-        Attempt given = attempt(1);
+        CommandAttempt given = attempt(1);
 
         batcher.offer(given);
         assertThat(given.withdraw()).isTrue();
@@ -290,7 +290,7 @@ class SegmentBatcherTest {
     @Test
     void withdraw_proposed_isTooLate() {
         SegmentBatcher batcher = batcher(SMALL);
-        Attempt given = attempt(1);
+        CommandAttempt given = attempt(1);
 
         batcher.offer(given);
         proposer.run();
@@ -354,7 +354,7 @@ class SegmentBatcherTest {
                 1,
                 log,
                 proposer,
-                new Waves((task, nanos) -> proposer.execute(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
+                new BatchScheduler((task, nanos) -> proposer.execute(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
                 replies,
                 () -> now,
                 limits,
@@ -365,17 +365,17 @@ class SegmentBatcherTest {
         return log.proposals().stream().map(FakeLog.Proposal::ids).toList();
     }
 
-    private Attempt attempt(long id) {
+    private CommandAttempt attempt(long id) {
         return attempt(id, Duration.ofSeconds(30));
     }
 
-    private Attempt attempt(long id, Duration time) {
+    private CommandAttempt attempt(long id, Duration time) {
         return attempt(id, time, answers);
     }
 
-    private static Attempt attempt(long id, Duration time, Answers answers) {
+    private static CommandAttempt attempt(long id, Duration time, Answers answers) {
         Command command = command(id);
-        return new Attempt(
+        return new CommandAttempt(
                 1,
                 new Envelope(id, command),
                 CommandCodec.encode(command),
@@ -407,7 +407,7 @@ class SegmentBatcherTest {
         }
     }
 
-    private static final class Answers implements Attempt.Answers {
+    private static final class Answers implements CommandAttempt.Answers {
         private final List<String> decided = new ArrayList<>();
         private final List<String> refused = new ArrayList<>();
         private String hint = "";
@@ -424,13 +424,13 @@ class SegmentBatcherTest {
         }
 
         @Override
-        public void decided(Attempt attempt, Decided answer) {
+        public void decided(CommandAttempt attempt, CommandResult answer) {
             decided.add(attempt.envelope().commandId() + " -> " + ((Outcome.Rejected) answer.outcome()).detail() + "@"
                     + answer.token().seq());
         }
 
         @Override
-        public void refused(Attempt attempt, Refusal refusal) {
+        public void refused(CommandAttempt attempt, SubmitRefusal refusal) {
             refused.add(attempt.envelope().commandId() + " " + refusal.failure());
             retryAfterMillis = refusal.retryAfterMillis();
             hint = refusal.leaderHint() == null ? hint : refusal.leaderHint();

@@ -3,9 +3,9 @@ package io.nexus.api.raft.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.metrics.Meters;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
-import io.nexus.api.raft.Refusal;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
@@ -88,7 +88,7 @@ class WavesProperties {
 
     private record Event(long at, long order, Runnable what) {}
 
-    private final class Simulation implements Attempt.Answers {
+    private final class Simulation implements CommandAttempt.Answers {
         private final Random random = new Random(seed);
         private final PriorityQueue<Event> events =
                 new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
@@ -104,7 +104,7 @@ class WavesProperties {
 
         Simulation(int segments) {
             SegmentBatcher.Limits limits = SegmentBatcher.Limits.DEFAULT;
-            Waves waves = new Waves((task, nanos) -> after(nanos, task), () -> now, limits.gatherMax(), () -> 1, 1);
+            BatchScheduler waves = new BatchScheduler((task, nanos) -> after(nanos, task), () -> now, limits.gatherMax(), () -> 1, 1);
             for (int segment = 1; segment <= segments; segment++) {
                 this.segments.add(new Segment(segment, waves));
             }
@@ -115,7 +115,7 @@ class WavesProperties {
             private final SegmentBatcher batcher;
             private int proposed;
 
-            Segment(int number, Waves waves) {
+            Segment(int number, BatchScheduler waves) {
                 batcher = new SegmentBatcher(
                         number,
                         log,
@@ -172,7 +172,7 @@ class WavesProperties {
             began.put(id, now);
             long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
             SegmentBatcher batcher = segments.get(random.nextInt(segments.size())).batcher;
-            batcher.offer(new Attempt(
+            batcher.offer(new CommandAttempt(
                     batcher.segment(), new Envelope(id, command), CommandCodec.encode(command), deadline, this));
         }
 
@@ -191,7 +191,7 @@ class WavesProperties {
         }
 
         @Override
-        public void decided(Attempt attempt, Decided decided) {
+        public void decided(CommandAttempt attempt, CommandResult decided) {
             answered++;
             waitedNanos += now - began.remove(attempt.envelope().commandId());
             if (began.size() < keepUnderWay) {
@@ -200,7 +200,7 @@ class WavesProperties {
         }
 
         @Override
-        public void refused(Attempt attempt, Refusal refusal) {
+        public void refused(CommandAttempt attempt, SubmitRefusal refusal) {
             throw new AssertionError(refusal.toString());
         }
     }

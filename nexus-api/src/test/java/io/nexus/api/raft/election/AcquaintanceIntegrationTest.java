@@ -3,7 +3,7 @@ package io.nexus.api.raft.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.TestCluster;
-import io.nexus.api.node.Tuning;
+import io.nexus.api.node.RaftTuning;
 import io.nexus.api.raft.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,17 +20,17 @@ class AcquaintanceIntegrationTest {
     @Test
     void followerAsksTheOthersOnce_ownerKeepsItsTerm(@TempDir Path directory) throws Exception {
         List<String> seats = List.of("a", "b", "c");
-        try (TestCluster cluster = new TestCluster(directory, Tuning.DEFAULT, seats, List.of(seats)).found()) {
+        try (TestCluster cluster = new TestCluster(directory, RaftTuning.DEFAULT, seats, List.of(seats)).found()) {
             TestNode owner = cluster.owner(0);
             owner.submit(0, 1, LONG).get(60, TimeUnit.SECONDS);
             long term = owner.groups().group(0).term();
 
             for (TestNode follower : cluster.others(owner)) {
-                Acquaintance acquaintance = new Acquaintance(follower.groups()::hosted);
+                ElectionWarmup acquaintance = new ElectionWarmup(follower.groups()::hosted);
                 assertThat(acquaintance.round()).isEqualTo(2);
                 assertThat(acquaintance.round()).as("answered a moment ago").isZero();
             }
-            assertThat(new Acquaintance(owner.groups()::hosted).round())
+            assertThat(new ElectionWarmup(owner.groups()::hosted).round())
                     .as("an owner speaks to them anyway")
                     .isZero();
 

@@ -2,7 +2,7 @@ package io.nexus.api.raft.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.raft.election.Heirs.Claim;
+import io.nexus.api.raft.election.CandidateSelector.Claim;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ class HeirsProperties {
         Set<String> heirs = new TreeSet<>();
         for (int member = 0; member < left.size(); member++) {
             Collections.shuffle(left, random); // each has heard of them in another order
-            heirs.add(Heirs.heir(left, claims, seats).orElseThrow());
+            heirs.add(CandidateSelector.heir(left, claims, seats).orElseThrow());
         }
 
         assertThat(heirs).as("%s: all mean the same", run).hasSize(1);

@@ -2,7 +2,7 @@ package io.nexus.api.raft.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.raft.election.Heirs.Claim;
+import io.nexus.api.raft.election.CandidateSelector.Claim;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,13 +32,13 @@ class HeirsTest {
     @Test
     void someMemberSaysNothing_nobodyStands() {
         Map<String, Claim> one = Map.of("b", new Claim(3, 10, true));
-        assertThat(Heirs.heir(Set.of("b", "c"), one, SEATS)).isEmpty();
-        assertThat(Heirs.heir(Set.of("b"), one, SEATS))
+        assertThat(CandidateSelector.heir(Set.of("b", "c"), one, SEATS)).isEmpty();
+        assertThat(CandidateSelector.heir(Set.of("b"), one, SEATS))
                 .as("one of two has no majority")
                 .isEmpty();
     }
 
     private static Optional<String> heir(Claim b, Claim c) {
-        return Heirs.heir(Set.of("b", "c"), Map.of("b", b, "c", c), SEATS);
+        return CandidateSelector.heir(Set.of("b", "c"), Map.of("b", b, "c", c), SEATS);
     }
 }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.nexus.api.cluster.TestCluster;
-import io.nexus.api.node.Tuning;
+import io.nexus.api.node.RaftTuning;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.TestNode;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real Ratis groups whose timeouts are long: who is elected sooner owes it to {@link Succession}. */
+/** Real Ratis groups whose timeouts are long: who is elected sooner owes it to {@link FastFailover}. */
 @Timeout(180)
 class SuccessionIntegrationTest {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -65,7 +65,7 @@ class SuccessionIntegrationTest {
             owner.submit(0, 1, LONG).get(60, TimeUnit.SECONDS);
             long term = owner.groups().group(0).term();
 
-            cluster.others(owner).forEach(node -> ((Succession) node.consensus().succession()).ended(owner.id()));
+            cluster.others(owner).forEach(node -> ((FastFailover) node.consensus().succession()).ended(owner.id()));
 
             await("the others to find it alive")
                     .atMost(LONG)
@@ -104,7 +104,7 @@ class SuccessionIntegrationTest {
 
     private TestCluster cluster(String timeoutMin, String timeoutMax) throws Exception {
         List<String> seats = List.of("a", "b", "c");
-        TestCluster cluster = new TestCluster(directory, Tuning.DEFAULT, seats, Collections.nCopies(GROUPS, seats));
+        TestCluster cluster = new TestCluster(directory, RaftTuning.DEFAULT, seats, Collections.nCopies(GROUPS, seats));
         cluster.overrides().put("raft.server.rpc.timeout.min", timeoutMin);
         cluster.overrides().put("raft.server.rpc.timeout.max", timeoutMax);
         return cluster.found();

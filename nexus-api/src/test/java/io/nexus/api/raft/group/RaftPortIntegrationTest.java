@@ -38,7 +38,7 @@ class RaftPortIntegrationTest {
                         .setProperties(new RaftProperties())
                         .setRaftGroup(RaftGroup.valueOf(
                                 GroupIds.of(cluster.id(), 0),
-                                GroupChanges.peer(cluster.node("a").entry())))
+                                GroupAdmin.peer(cluster.node("a").entry())))
                         .setRetryPolicy(RetryPolicies.noRetry())
                         .build()) {
             CompletableFuture<?> listing = CompletableFuture.supplyAsync(() -> {

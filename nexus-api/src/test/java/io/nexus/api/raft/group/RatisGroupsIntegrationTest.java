@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.cluster.TestCluster;
-import io.nexus.api.node.Tuning;
-import io.nexus.api.raft.GroupView.Condition;
+import io.nexus.api.node.RaftTuning;
+import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.TestNode;
-import io.nexus.api.raft.log.GroupDirectory;
+import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.api.raft.log.RaftMeta;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.ratis.GroupIds;
@@ -44,7 +44,7 @@ class RatisGroupsIntegrationTest {
             cluster.owner(0).decide(0, 1, 5);
             TestNode node = cluster.owner(0);
             Path file = RaftMeta.in(
-                    new GroupDirectory(directory.resolve(node.id()), cluster.id()).of(GroupIds.of(cluster.id(), 0, 1)));
+                    new RaftGroupDirectory(directory.resolve(node.id()), cluster.id()).of(GroupIds.of(cluster.id(), 0, 1)));
             RaftMeta vote = RaftMeta.read(file);
             assertThat(vote).isNotNull();
 
@@ -225,10 +225,10 @@ class RatisGroupsIntegrationTest {
 
     @Test
     void schedule_manyEntries_snapshotsAndPurgesAllGroupsTogether() throws Exception {
-        SnapshotSchedule.Limits eager =
-                new SnapshotSchedule.Limits(Duration.ofMillis(100), 40, 1 << 30, Duration.ofDays(1));
-        Tuning base = TestCluster.calm();
-        Tuning tuning = new Tuning(
+        SnapshotScheduler.Limits eager =
+                new SnapshotScheduler.Limits(Duration.ofMillis(100), 40, 1 << 30, Duration.ofDays(1));
+        RaftTuning base = TestCluster.calm();
+        RaftTuning tuning = new RaftTuning(
                 base.batching(), base.forwarding(), base.routing(), base.housekeeping(), eager, base.leadership());
         try (TestCluster cluster = new TestCluster(directory, tuning, ABC, List.of(ABC, ABC))) {
             cluster.overrides().putAll(purgeEarly());

@@ -2,10 +2,10 @@ package io.nexus.api.raft.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.raft.Decided;
-import io.nexus.api.raft.Refusal;
+import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
-import io.nexus.api.raft.batch.Attempt;
+import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand.Retry;
@@ -25,17 +25,17 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
         return new RoutedCommand(1, new Envelope(7, command), CommandCodec.encode(command), answerBy, this);
     }
 
-    private Attempt secondAttempt(Command command, SubmitFailure failure, int level) {
+    private CommandAttempt secondAttempt(Command command, SubmitFailure failure, int level) {
         RoutedCommand routed = routed(command);
-        Attempt first = routed.attempt("a", true, () -> level);
+        CommandAttempt first = routed.attempt("a", true, () -> level);
         assertThat(first.envelope().command()).isSameAs(command);
-        first.refused(Refusal.of(failure));
+        first.refused(SubmitRefusal.of(failure));
         return routed.attempt("a", true, () -> level);
     }
 
     @Test
     void retryAfterAnUnknownOutcome_statesAnAgeThatCoversItsDeadline() {
-        Attempt retry = secondAttempt(RELEASE, SubmitFailure.UNKNOWN, FeatureLevel.LEVEL_1);
+        CommandAttempt retry = secondAttempt(RELEASE, SubmitFailure.UNKNOWN, FeatureLevel.LEVEL_1);
 
         Retry sent = (Retry) CommandCodec.decode(ByteBuffer.wrap(retry.encoded()));
         assertThat(retry.envelope()).isEqualTo(new Envelope(7, new Retry(RELEASE, sent.ageMillis())));
@@ -57,14 +57,14 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
 
     @Test
     void ageOfTheCaller_growsByTheTimeInTheRouter() {
-        Attempt first = routed(new Retry(RELEASE, 50_000)).attempt("a", true, () -> FeatureLevel.LEVEL_1);
+        CommandAttempt first = routed(new Retry(RELEASE, 50_000)).attempt("a", true, () -> FeatureLevel.LEVEL_1);
 
         assertThat(((Retry) first.envelope().command()).ageMillis()).isGreaterThanOrEqualTo(52_000);
     }
 
     @Override
-    public void decided(RoutedCommand command, Decided decided) {}
+    public void decided(RoutedCommand command, CommandResult decided) {}
 
     @Override
-    public void refused(RoutedCommand command, Refusal refusal) {}
+    public void refused(RoutedCommand command, SubmitRefusal refusal) {}
 }

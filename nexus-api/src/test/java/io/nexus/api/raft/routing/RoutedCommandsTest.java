@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
-import io.nexus.api.raft.GroupLog.Standing;
+import io.nexus.api.raft.RaftGroupLog.Standing;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.command.Command;
@@ -89,7 +89,7 @@ class RoutedCommandsTest {
     @Test
     void submit_many_arePackedAndAllAnswered() throws Exception {
         logA.answering();
-        List<CompletableFuture<Decided>> answers = new ArrayList<>();
+        List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             answers.add(b.submit(i, LONG));
             if (i % 50 == 49) {
@@ -127,7 +127,7 @@ class RoutedCommandsTest {
         a.knowOwner(2, "a");
         a.host(2, logA);
 
-        CompletableFuture<Decided> patient = a.submit(2, 1, LONG);
+        CompletableFuture<CommandResult> patient = a.submit(2, 1, LONG);
         Problem problem = problem(a.submit(2, 2, SHORT));
         logA.answering().apply(0);
 
@@ -162,7 +162,7 @@ class RoutedCommandsTest {
     @Test
     void submit_ownerNotReadyYet_waitsForIt() throws Exception {
         logA.standing(Standing.NOT_READY);
-        CompletableFuture<Decided> answer = b.submit(1, LONG);
+        CompletableFuture<CommandResult> answer = b.submit(1, LONG);
         await("some attempts").until(() -> b.counted(ConsensusMetrics.RETRIES) > 2);
 
         logA.answering().standing(Standing.READY);
@@ -172,7 +172,7 @@ class RoutedCommandsTest {
 
     @Test
     void submit_outcomeUnknown_isProposedAgainUnderTheSameId() throws Exception {
-        CompletableFuture<Decided> answer = b.submit(7, LONG);
+        CompletableFuture<CommandResult> answer = b.submit(7, LONG);
         await("first proposal").until(() -> logA.proposals().size() == 1);
         logA.refuse(0, SubmitFailure.UNKNOWN);
         await("second proposal").until(() -> logA.proposals().size() == 2);
@@ -184,7 +184,7 @@ class RoutedCommandsTest {
 
     @Test
     void submit_ownerChangesInMidFlight_goesToTheNewOne() throws Exception {
-        CompletableFuture<Decided> answer = c.submit(1, LONG);
+        CompletableFuture<CommandResult> answer = c.submit(1, LONG);
         await("proposal on the old owner").until(() -> logA.proposals().size() == 1);
 
         logB.answering().standing(Standing.READY);
@@ -196,7 +196,7 @@ class RoutedCommandsTest {
 
     @Test
     void submit_ownerDies_goesToTheNewOne() throws Exception {
-        CompletableFuture<Decided> answer = c.submit(1, LONG);
+        CompletableFuture<CommandResult> answer = c.submit(1, LONG);
         await("proposal on the old owner").until(() -> logA.proposals().size() == 1);
 
         a.stopServing();
@@ -246,9 +246,9 @@ class RoutedCommandsTest {
 
     @Test
     void submit_waitingOnOwner_isWithdrawn() throws Exception {
-        CompletableFuture<Decided> first = a.submit(1, LONG);
+        CompletableFuture<CommandResult> first = a.submit(1, LONG);
         await("first batch").until(() -> logA.proposals().size() == 1);
-        CompletableFuture<Decided> second = a.submit(2, LONG);
+        CompletableFuture<CommandResult> second = a.submit(2, LONG);
         await("second batch").until(() -> logA.proposals().size() == 2);
 
         Problem problem = problem(a.submit(3, SHORT));
@@ -265,13 +265,13 @@ class RoutedCommandsTest {
     @Test
     void submit_ownerOverloaded_isToldAtOnce() throws Exception {
         a.host(1, new FakeLog());
-        List<CompletableFuture<Decided>> answers = new ArrayList<>();
+        List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
         for (int i = 0; i < 70; i++) {
             answers.add(c.submit(i, LONG)); // the link takes 64
         }
 
         await("a refusal").until(() -> answers.stream().anyMatch(CompletableFuture::isCompletedExceptionally));
-        CompletableFuture<Decided> refused = answers.stream()
+        CompletableFuture<CommandResult> refused = answers.stream()
                 .filter(CompletableFuture::isCompletedExceptionally)
                 .findFirst()
                 .orElseThrow();
@@ -295,7 +295,7 @@ class RoutedCommandsTest {
     void submit_longOutage_isAnsweredSoon() throws Exception {
         logA.standing(Standing.NOT_LEADER);
         await("an outage longer than patience").atMost(LONG).until(() -> {
-            CompletableFuture<Decided> answer = a.submit(1, LONG);
+            CompletableFuture<CommandResult> answer = a.submit(1, LONG);
             try {
                 answer.get(2_000, TimeUnit.MILLISECONDS);
                 return false;
@@ -329,7 +329,7 @@ class RoutedCommandsTest {
 
     @Test
     void close_pending_areAnswered() {
-        CompletableFuture<Decided> proposed = a.submit(1, LONG);
+        CompletableFuture<CommandResult> proposed = a.submit(1, LONG);
         await("proposal").until(() -> logA.proposals().size() == 1);
 
         a.close();
@@ -351,13 +351,13 @@ class RoutedCommandsTest {
 
     /* --------------- parts --------------- */
 
-    private static String answer(CompletableFuture<Decided> future) throws Exception {
-        Decided decided = future.get(30, TimeUnit.SECONDS);
+    private static String answer(CompletableFuture<CommandResult> future) throws Exception {
+        CommandResult decided = future.get(30, TimeUnit.SECONDS);
         return ((Outcome.Rejected) decided.outcome()).detail() + "@"
                 + decided.token().seq();
     }
 
-    private static Problem problem(CompletableFuture<Decided> future) throws Exception {
+    private static Problem problem(CompletableFuture<CommandResult> future) throws Exception {
         try {
             return org.assertj.core.api.Assertions.fail("decided: %s", future.get(30, TimeUnit.SECONDS));
         } catch (ExecutionException e) {

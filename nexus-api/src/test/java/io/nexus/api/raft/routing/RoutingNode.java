@@ -7,11 +7,11 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
-import io.nexus.api.raft.GroupView;
-import io.nexus.api.raft.OwnerHints;
-import io.nexus.api.raft.Stamps;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.LeaderHints;
+import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.batch.PauseGuard;
 import io.nexus.api.raft.batch.SegmentBatcher;
 import io.nexus.api.raft.batch.SegmentBatchers;
@@ -35,10 +35,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A node as far as routing goes: real batchers, streams and router on loopback, and groups whose logs are fakes. */
-final class RoutingNode implements AutoCloseable, GroupView, Peers {
+final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
     static final String CLUSTER = "c0ffee00-0000-0000-0000-000000000000";
-    private static final RoutedCommands.Limits ROUTING =
-            new RoutedCommands.Limits(100, 1_000, Duration.ofMillis(20), Duration.ofSeconds(1), Duration.ofMillis(700));
+    private static final LeaderCommandRouter.Limits ROUTING =
+            new LeaderCommandRouter.Limits(100, 1_000, Duration.ofMillis(20), Duration.ofSeconds(1), Duration.ofMillis(700));
     private static final ForwardLinks.Limits FORWARDING = new ForwardLinks.Limits(
             64, 8, 1_000, Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofMillis(200));
 
@@ -53,14 +53,14 @@ final class RoutingNode implements AutoCloseable, GroupView, Peers {
     private final String id;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<Integer, String> owners = new ConcurrentHashMap<>();
-    private final OwnerHints hints = new OwnerHints();
+    private final LeaderHints hints = new LeaderHints();
     private final ExecutorService forwarder = Executors.newSingleThreadExecutor();
     private final ScheduledExecutorService pulse = Executors.newScheduledThreadPool(1);
     private final Meters meters = new Meters();
     private final PauseGuard pauses;
     private final SegmentBatchers batchers;
     private final ForwardLinks links;
-    private final RoutedCommands router;
+    private final LeaderCommandRouter router;
     private final Server server;
 
     RoutingNode(String id, List<String> seats) {
@@ -70,12 +70,12 @@ final class RoutingNode implements AutoCloseable, GroupView, Peers {
     RoutingNode(String id, List<String> seats, String clusterId) {
         this.id = id;
         ConsensusMetrics metrics = new ConsensusMetrics(meters);
-        batchers = new SegmentBatchers(Stamps.of(InstantSource.system()), BATCHING, metrics);
+        batchers = new SegmentBatchers(TimestampSource.of(InstantSource.system()), BATCHING, metrics);
         pauses = new PauseGuard(PAUSES, metrics);
         links = new ForwardLinks(this, clusterId, forwarder, FORWARDING, metrics);
         List<String> others = seats.stream().filter(seat -> !seat.equals(id)).toList();
-        router = new RoutedCommands(
-                new RoutedCommands.Routes(id, this, hints, segment -> others, batchers, links, pauses),
+        router = new LeaderCommandRouter(
+                new LeaderCommandRouter.Routes(id, this, hints, segment -> others, batchers, links, pauses),
                 new RoutingProblems(name -> name, segment -> null),
                 metrics,
                 ROUTING,
@@ -129,16 +129,16 @@ final class RoutingNode implements AutoCloseable, GroupView, Peers {
         }
     }
 
-    CompletableFuture<Decided> submit(long commandId, Duration time) {
+    CompletableFuture<CommandResult> submit(long commandId, Duration time) {
         return submit(1, commandId, time);
     }
 
-    CompletableFuture<Decided> submit(int segment, long commandId, Duration time) {
+    CompletableFuture<CommandResult> submit(int segment, long commandId, Duration time) {
         return router.submit(
                 segment, commandId, new Command.FindPool("p" + commandId), System.nanoTime() + time.toNanos());
     }
 
-    RoutedCommands router() {
+    LeaderCommandRouter router() {
         return router;
     }
 
@@ -178,7 +178,7 @@ final class RoutingNode implements AutoCloseable, GroupView, Peers {
     @Override
     public @Nullable String owner(int segment) {
         String known = owners.get(segment);
-        OwnerHints.Hint hint = hints.hint(segment);
+        LeaderHints.Hint hint = hints.hint(segment);
         return known != null || hint == null ? known : hint.nodeId();
     }
 

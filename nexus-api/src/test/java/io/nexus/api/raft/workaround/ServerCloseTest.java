@@ -22,7 +22,7 @@ class ServerCloseTest {
                 })
                 .start();
         CountDownLatch ended = new CountDownLatch(1);
-        ServerClose.close(
+        RatisServerCloser.close(
                 () -> { // as SegmentedRaftLog.close does
                     lock.lock();
                     try {

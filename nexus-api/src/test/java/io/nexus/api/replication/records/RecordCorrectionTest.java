@@ -23,14 +23,14 @@ class RecordCorrectionTest {
     private RecordLab lab;
     private RecordLab.Node a;
     private RecordLab.Node b;
-    private RecordScrub scrub;
+    private RecordScrubber scrub;
 
     @BeforeEach
     void start() throws IOException {
         lab = new RecordLab(directory);
         a = lab.start(1);
         b = lab.start(2);
-        scrub = new RecordScrub(b.records, new RecordMetrics(b.meters), Duration.ofHours(1), b.failure::set);
+        scrub = new RecordScrubber(b.records, new RecordMetrics(b.meters), Duration.ofHours(1), b.failure::set);
         for (int i = 0; i < 50; i++) {
             a.put("k" + i, "right");
         }

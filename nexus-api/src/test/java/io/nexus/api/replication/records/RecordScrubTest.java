@@ -35,13 +35,13 @@ final class RecordScrubTest {
                 write(records, "subscriber/" + i, "v" + i);
             }
             write(records, "subscriber/7", null);
-            RecordScrub scrub = scrub(records);
+            RecordScrubber scrub = scrub(records);
             assertThat(scrub.read()).isTrue();
             assertThat(scrub.warnings()).isEmpty();
         }
         spoil("subscriber/8");
         try (Records records = open()) {
-            RecordScrub scrub = scrub(records);
+            RecordScrubber scrub = scrub(records);
             assertThat(scrub.read()).isFalse();
             assertThat(scrub.warnings())
                     .singleElement()
@@ -67,8 +67,8 @@ final class RecordScrubTest {
                 failure::set));
     }
 
-    private RecordScrub scrub(Records records) {
-        return new RecordScrub(records, metrics, Duration.ofHours(1), failure::set);
+    private RecordScrubber scrub(Records records) {
+        return new RecordScrubber(records, metrics, Duration.ofHours(1), failure::set);
     }
 
     private static void write(Records records, String key, @Nullable String value) {

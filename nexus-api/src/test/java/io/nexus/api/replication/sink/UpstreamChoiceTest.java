@@ -3,7 +3,7 @@ package io.nexus.api.replication.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.replication.FeedLab;
-import io.nexus.api.replication.sink.UpstreamChoice.Candidate;
+import io.nexus.api.replication.sink.UpstreamPolicy.Candidate;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Upstream;
@@ -59,8 +59,8 @@ class UpstreamChoiceTest {
     @Test
     void relay_namedByAFullNode_isFollowedThoughItIsLevel_theFirstNamedFirst() {
         Candidate second = new Candidate("second", false, false, true, 1, 99);
-        UpstreamChoice.Terms named =
-                new UpstreamChoice.Terms(peer -> !peer.equals("owner"), peer -> false, List.of("second", "level"));
+        UpstreamPolicy.Terms named =
+                new UpstreamPolicy.Terms(peer -> !peer.equals("owner"), peer -> false, List.of("second", "level"));
         assertThat(choose(named, false, OWNER, LEVEL, second)).isEqualTo("second");
         assertThat(choose(named, false, OWNER, LEVEL)).isEqualTo("level");
         assertThat(choose(named, false, OWNER, LEVEL, MEMBER)).isEqualTo("member");
@@ -99,11 +99,11 @@ class UpstreamChoiceTest {
     }
 
     private static String choose(Set<String> tooOld, boolean replace, Candidate... candidates) {
-        return choose(new UpstreamChoice.Terms(peer -> true, tooOld::contains, List.of()), replace, candidates);
+        return choose(new UpstreamPolicy.Terms(peer -> true, tooOld::contains, List.of()), replace, candidates);
     }
 
-    private static String choose(UpstreamChoice.Terms terms, boolean replace, Candidate... candidates) {
-        return UpstreamChoice.choose(List.of(candidates), terms, HERE, replace)
+    private static String choose(UpstreamPolicy.Terms terms, boolean replace, Candidate... candidates) {
+        return UpstreamPolicy.choose(List.of(candidates), terms, HERE, replace)
                 .map(Upstream::peer)
                 .orElse(null);
     }

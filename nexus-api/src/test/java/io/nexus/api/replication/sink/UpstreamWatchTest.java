@@ -2,7 +2,7 @@ package io.nexus.api.replication.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.replication.sink.UpstreamWatch.Finding;
+import io.nexus.api.replication.sink.UpstreamMonitor.Finding;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class UpstreamWatchTest {
     private static final long STEP = 250;
 
-    private final UpstreamWatch watch = new UpstreamWatch();
+    private final UpstreamMonitor watch = new UpstreamMonitor();
     private long now = 1_000_000;
     private long heard = now;
     private long seq = 100;

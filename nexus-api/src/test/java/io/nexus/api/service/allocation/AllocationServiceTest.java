@@ -8,10 +8,10 @@ import io.nexus.api.error.ProblemException;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.AllocationService.Granted;
-import io.nexus.api.service.pool.PoolRequestRules;
+import io.nexus.api.service.pool.PoolRequestValidator;
 import io.nexus.statemachine.command.CatalogueCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.PoolEntry;
@@ -292,7 +292,7 @@ public final class AllocationServiceTest {
     }
 
     private PoolEntry enterOnly(String id) {
-        var spec = PoolRequestRules.spec(
+        var spec = PoolRequestValidator.spec(
                 new Requests.NewPool(id, "10.5.0.0/24", 0, "", List.of(), List.of(), "", 0, Map.of()));
         var decided = cluster.router
                 .submit(0, 7, new Command.CreatePool(spec), LocalCluster.deadline())
@@ -316,7 +316,7 @@ public final class AllocationServiceTest {
                 .join();
     }
 
-    private List<Holding> found(String subscriber) {
+    private List<AllocationView> found(String subscriber) {
         return cluster.lookupService
                 .bySubscriber(subscriber, null, Requests.Freshness.ANY, LocalCluster.deadline())
                 .join()

@@ -2,7 +2,7 @@ package io.nexus.api.service.allocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.GroupFixture;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveGroup;
@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 /** Claims of seats that are gone are forgotten, and no others. */
 final class ClaimSweepTest {
     private static final long HOLD_SECONDS = 3_600;
-    private static final long LATER = ClaimSweep.KEEP_NANOS;
+    private static final long LATER = BindingSweeper.KEEP_NANOS;
 
     private final GroupFixture nexus = new GroupFixture(log -> log);
-    private final ClaimSweep sweep =
-            new ClaimSweep(nexus.store, nexus.directory, new Groups(), nexus.log, new CommandIds(), "n");
+    private final BindingSweeper sweep =
+            new BindingSweeper(nexus.store, nexus.directory, new Groups(), nexus.log, new CommandIds(), "n");
     private GroupEntry group;
 
-    private static final class Groups implements GroupView {
+    private static final class Groups implements RaftGroupView {
         @Override
         public GroupState group(int segment) {
             return new GroupState(segment, true, true, 1, "n", List.of("n"), Condition.LIVE);

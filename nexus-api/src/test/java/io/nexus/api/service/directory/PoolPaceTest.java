@@ -3,7 +3,7 @@ package io.nexus.api.service.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.nexus.api.service.directory.PoolPace.Busy;
+import io.nexus.api.service.directory.AllocationRateTracker.Busy;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +12,7 @@ final class PoolPaceTest {
     private static final long SECOND = 1_000_000_000L;
 
     private long now = SECOND;
-    private final PoolPace pace = new PoolPace(() -> now);
+    private final AllocationRateTracker pace = new AllocationRateTracker(() -> now);
 
     @Test
     void comingAndGoing_thatEvensOut_countsWhatComes() {

@@ -13,7 +13,7 @@ final class PoolRatesProperties {
     private static final long SECOND = 1_000_000_000L;
     private static final long SIZE = 1_000_000;
 
-    private final PoolRates rates = new PoolRates();
+    private final PoolFillRates rates = new PoolFillRates();
     private long now = 5 * SECOND;
     private long allocated;
 
@@ -30,7 +30,7 @@ final class PoolRatesProperties {
     @Test
     void steadyRate_isToldAsItIs_fromTheStartOn_howeverUnevenTheLooks() {
         Seeded.forAll(100, random -> {
-            PoolRates fresh = new PoolRates();
+            PoolFillRates fresh = new PoolFillRates();
             long perHour = 60 + random.nextInt(6_000);
             long at = 0;
             fresh.observe(POOL, 0, at);
@@ -52,7 +52,7 @@ final class PoolRatesProperties {
     @Test
     void comingAndGoing_thatEvensOut_isNoRate() {
         Seeded.forAll(50, random -> {
-            PoolRates fresh = new PoolRates();
+            PoolFillRates fresh = new PoolFillRates();
             long at = 0;
             fresh.observe(POOL, 500, at);
             for (int i = 0; i < 5_000; i++) {

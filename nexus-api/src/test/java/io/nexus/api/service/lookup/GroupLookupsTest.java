@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.lookup.Lookups.Answer;
 import io.nexus.api.service.lookup.Lookups.Demand;
@@ -37,9 +37,9 @@ final class GroupLookupsTest extends LookupFixture {
     private final List<Command> written = Collections.synchronizedList(new ArrayList<>());
     private final CommandIds ids = new CommandIds();
     private final PoolFinder pools = new PoolFinder(c.directory, this::write, ids, System::nanoTime);
-    private final GroupFinder groups =
-            new GroupFinder(c.directory.further(), pools, this::write, ids, System::nanoTime);
-    private final GroupLookups lookups = new GroupLookups(c.lookups, groups);
+    private final PoolGroupFinder groups =
+            new PoolGroupFinder(c.directory.further(), pools, this::write, ids, System::nanoTime);
+    private final PoolGroupLookups lookups = new PoolGroupLookups(c.lookups, groups);
 
     @BeforeEach
     void openSecond() {
@@ -49,7 +49,7 @@ final class GroupLookupsTest extends LookupFixture {
         c.copy(meta.enter(GROUP));
     }
 
-    private CompletableFuture<Decided> write(int segment, long commandId, Command command, long deadlineNanos) {
+    private CompletableFuture<CommandResult> write(int segment, long commandId, Command command, long deadlineNanos) {
         written.add(command);
         return CompletableFuture.failedFuture(
                 Problem.of(Reason.NO_SUCH_ALLOCATION, "it is gone by now").exception());
@@ -160,7 +160,7 @@ final class GroupLookupsTest extends LookupFixture {
         AllocationService allocations = new AllocationService(new AllocationService.Ports(
                 pools,
                 groups,
-                new GroupReader(c.store, c.directory, c.threads),
+                new PoolGroupReader(c.store, c.directory, c.threads),
                 this::write,
                 ids,
                 c.lookups,

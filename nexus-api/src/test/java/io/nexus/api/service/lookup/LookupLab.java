@@ -7,12 +7,12 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.read.LookupThreads;
-import io.nexus.api.service.read.OwnerReadEndpoint;
-import io.nexus.api.service.read.StepWaiters;
+import io.nexus.api.service.read.LeaderReadEndpoint;
+import io.nexus.api.service.read.PositionWaiters;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
@@ -56,11 +56,11 @@ public final class LookupLab {
         return java.util.Objects.requireNonNull(nodes.get(id));
     }
 
-    public final class Node implements GroupView, ClusterView, Peers {
+    public final class Node implements RaftGroupView, ClusterView, Peers {
         final String id;
         public final InMemoryNodeStore store = new InMemoryNodeStore(new NexusIndexRule());
         public final StorePoolDirectory directory = new StorePoolDirectory(store, SEGMENTS);
-        final StepWaiters waiters = new StepWaiters(store, SEGMENTS);
+        final PositionWaiters waiters = new PositionWaiters(store, SEGMENTS);
         final FeedListener listener = FeedListener.all(List.of(directory, waiters));
         public final LookupThreads threads = new LookupThreads(2);
         public final LocalLookups lookups;
@@ -90,8 +90,8 @@ public final class LookupLab {
                             this,
                             segment -> !suspect.contains(segment)),
                     threads);
-            OwnerReadEndpoint endpoint =
-                    new OwnerReadEndpoint(store, directory, this, this::confirm, () -> CLUSTER, threads);
+            LeaderReadEndpoint endpoint =
+                    new LeaderReadEndpoint(store, directory, this, this::confirm, () -> CLUSTER, threads);
             try {
                 server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .addService(endpoint)

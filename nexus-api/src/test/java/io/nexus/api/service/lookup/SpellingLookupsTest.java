@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.lookup.Lookups.Answer;
 import io.nexus.api.service.lookup.Lookups.Demand;
@@ -22,7 +22,7 @@ final class SpellingLookupsTest extends LookupFixture {
     private final CommandRouter noWrites = (segment, commandId, command, deadline) -> {
         throw new AssertionError(command);
     };
-    private final GroupFinder groups = new GroupFinder(
+    private final PoolGroupFinder groups = new PoolGroupFinder(
             c.directory.further(),
             new PoolFinder(c.directory, noWrites, ids, System::nanoTime),
             noWrites,
@@ -47,7 +47,7 @@ final class SpellingLookupsTest extends LookupFixture {
     void anExactMatchInOneSegmentHidesAnotherSpellingInAnother() {
         one.allocate(V4, DASHES);
         two.allocate(V6, COLONS);
-        GroupLookups lookups = new GroupLookups(c.lookups, groups);
+        PoolGroupLookups lookups = new PoolGroupLookups(c.lookups, groups);
         for (String id : List.of(DASHES, COLONS)) {
             assertThat(holders(join(lookups.bySubscriber(id, null, LINEARIZABLE, soon()))))
                     .containsExactly(id);

@@ -281,7 +281,7 @@ final class PoolServiceTest {
     @Test
     void delete_poolThatWasNeverOpened_cannotBeOpenedLater() {
         create(pool("p", "10.0.0.0/24")).join();
-        var spec = PoolRequestRules.spec(pool("q", "10.1.0.0/24"));
+        var spec = PoolRequestValidator.spec(pool("q", "10.1.0.0/24"));
         var decided = cluster.router
                 .submit(0, 9, new Command.CreatePool(spec), LocalCluster.deadline())
                 .join();

@@ -3,7 +3,7 @@ package io.nexus.api.service.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.local.LocalCluster;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.query.Queries.Listing;
 import io.nexus.statemachine.model.Allocation;
@@ -169,7 +169,7 @@ class PagingProperties {
             return "bng-" + random.nextInt(3);
         }
 
-        private static String name(Holding holding) {
+        private static String name(AllocationView holding) {
             Allocation allocation = holding.allocation();
             return allocation.poolId() + " " + allocation.prefix() + " "
                     + allocation.owner().subscriber();

@@ -3,17 +3,17 @@ package io.nexus.api.service.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.lookup.LookupFixture;
 import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.pool.GroupService;
-import io.nexus.api.service.pool.GroupService.GroupsSeen;
+import io.nexus.api.service.pool.PoolGroupService;
+import io.nexus.api.service.pool.PoolGroupService.GroupsSeen;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
@@ -40,23 +40,23 @@ final class DemandedCatalogueTest extends LookupFixture {
     private static final Freshness OWNERS = new Freshness("", 0, true);
     private static final Freshness HALF_AN_HOUR = new Freshness("", TimeUnit.MINUTES.toMillis(30), false);
 
-    private GroupService groups;
+    private PoolGroupService groups;
     private IspService isps;
 
     @BeforeEach
     void readAtNodeC() {
         lab.owners.put(0, "a");
-        CopyAges ages = new CopyAges(c.store, c, c, c.lookups);
+        ReplicaFreshness ages = new ReplicaFreshness(c.store, c, c, c.lookups);
         CommandIds ids = new CommandIds();
         CommandRouter owner = (segment, commandId, command, deadline) -> CompletableFuture.completedFuture(
-                new Decided(ownersWord(((FindIsp) command).id()), new Token(0, 1, 1)));
+                new CommandResult(ownersWord(((FindIsp) command).id()), new Token(0, 1, 1)));
         PoolFinder finder = new PoolFinder(c.directory, owner, ids, System::nanoTime);
         CatalogueDirectory directory = c.directory.further();
-        groups = new GroupService(
+        groups = new PoolGroupService(
                 directory,
                 c.directory,
                 ages,
-                new GroupFinder(directory, finder, owner, ids, System::nanoTime),
+                new PoolGroupFinder(directory, finder, owner, ids, System::nanoTime),
                 owner,
                 ids);
         isps = new IspService(directory, ages, owner, ids);

@@ -6,7 +6,7 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.lookup.LookupFixture;
@@ -14,7 +14,7 @@ import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.api.service.lookup.Lookups.PastQuestion;
-import io.nexus.api.service.pool.LonePools;
+import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.PoolReader;
 import io.nexus.api.service.pool.PoolReader.PoolsSeen;
 import io.nexus.api.service.pool.PoolService;
@@ -55,7 +55,7 @@ final class DemandedReadsTest extends LookupFixture {
     @BeforeEach
     void readAtNodeC() {
         lab.owners.put(0, "a");
-        CopyAges ages = new CopyAges(c.store, c, c, c.lookups);
+        ReplicaFreshness ages = new ReplicaFreshness(c.store, c, c, c.lookups);
         PoolDirectory directory = counted();
         lists = new Queries(ages, directory, c.directory.further(), InstantSource.system(), c.threads);
         CommandRouter none = (segment, commandId, command, deadline) -> {
@@ -63,9 +63,9 @@ final class DemandedReadsTest extends LookupFixture {
         };
         CommandIds ids = new CommandIds();
         PoolFinder finder = new PoolFinder(c.directory, none, ids, System::nanoTime);
-        GroupFinder groups = new GroupFinder(c.directory.further(), finder, none, ids, System::nanoTime);
+        PoolGroupFinder groups = new PoolGroupFinder(c.directory.further(), finder, none, ids, System::nanoTime);
         pools = new PoolReader(
-                new PoolService(directory, finder, none, ids, ages, new LonePools(c, 3), c.lookups),
+                new PoolService(directory, finder, none, ids, ages, new SingleReplicaPools(c, 3), c.lookups),
                 new LookupService(c.lookups, groups, c.directory, "c"));
     }
 

@@ -15,7 +15,7 @@ import io.nexus.api.peer.v1.OwnerLookupsRequest;
 import io.nexus.api.peer.v1.OwnerQuestion;
 import io.nexus.api.peer.v1.OwnerReadServiceGrpc;
 import io.nexus.api.peer.v1.OwnerReply;
-import io.nexus.api.service.read.OwnerCalls.Heard;
+import io.nexus.api.service.read.LeaderReadBatcher.Heard;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,7 +36,7 @@ class OwnerCallsTest {
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(20);
 
     private final BlockingQueue<Arrived> arrived = new LinkedBlockingQueue<>();
-    private final OwnerCalls calls = new OwnerCalls(new OneNode(), () -> "cluster", ForkJoinPool.commonPool());
+    private final LeaderReadBatcher calls = new LeaderReadBatcher(new OneNode(), () -> "cluster", ForkJoinPool.commonPool());
     private Server server;
     private ManagedChannel channel;
 

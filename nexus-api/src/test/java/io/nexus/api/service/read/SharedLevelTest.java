@@ -18,7 +18,7 @@ final class SharedLevelTest {
     /** What the owners are asked, in order, to be answered by the test. */
     private final List<CompletableFuture<Map<Integer, Long>>> questions = new ArrayList<>();
 
-    private final SharedLevel level = new SharedLevel(this::ask);
+    private final ReadBarrierBatcher level = new ReadBarrierBatcher(this::ask);
 
     private synchronized CompletableFuture<Map<Integer, Long>> ask(Set<Integer> segments) {
         CompletableFuture<Map<Integer, Long>> question = new CompletableFuture<>();
@@ -89,7 +89,7 @@ final class SharedLevelTest {
 
     @Test
     void faultWhileTheOwnersAreAsked_leavesNobodyWaiting() {
-        SharedLevel faulty = new SharedLevel(segments -> {
+        ReadBarrierBatcher faulty = new ReadBarrierBatcher(segments -> {
             throw new IllegalStateException("a fault");
         });
         assertThat(faulty.of(ALL)).isCompletedWithValue(Map.of());

@@ -23,7 +23,7 @@ class StepWaitersTest {
     /** Others have to hear of it first: what is kept in memory belongs to the rows. */
     @Test
     void whatIsStored_isNotReachedBeforeItWasToldOf() {
-        StepWaiters waiters = new StepWaiters(store, 1);
+        PositionWaiters waiters = new PositionWaiters(store, 1);
         Step open = log.open(POOL);
         assertThat(waiters.await(token(open), 0)).isCompletedWithValue(Coverage.NOT_YET);
         waiters.onInstalled(1);
@@ -34,14 +34,14 @@ class StepWaitersTest {
     @Test
     void whatWasThereAtTheStart_isReached() {
         Step open = log.open(POOL);
-        StepWaiters waiters = new StepWaiters(store, 1);
+        PositionWaiters waiters = new PositionWaiters(store, 1);
         assertThat(waiters.await(token(open), 0)).isCompletedWithValue(Coverage.SATISFIED);
     }
 
     /** Its first entry may be one that changes nothing: no step follows. */
     @Test
     void copyThatBeganEmpty_isLevelWithAnEmptyOwner() {
-        StepWaiters waiters = new StepWaiters(store, 1);
+        PositionWaiters waiters = new PositionWaiters(store, 1);
         Position genesis = Position.start(1, 1, 7);
         store.segment(1).commit(genesis, List.of());
         assertThat(waiters.await(new Token(1, genesis.incarnation(), genesis.seq()), 0))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe.Report;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CommandIds;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
@@ -50,7 +50,7 @@ final class UpgradeServiceTest {
                     down.contains(node.name()) ? "timeout" : "")),
             (segment, id, command, deadline) -> {
                 proposed.add(command);
-                return CompletableFuture.completedFuture(new Decided(Outcome.Accepted.CHANGED, new Token(0, 1, 1)));
+                return CompletableFuture.completedFuture(new CommandResult(Outcome.Accepted.CHANGED, new Token(0, 1, 1)));
             },
             new CommandIds());
 

@@ -1,7 +1,7 @@
 package io.nexus.api.transport.radius;
 
 import io.nexus.api.local.LocalCluster;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import java.time.Instant;
@@ -67,7 +67,7 @@ final class RadiusNode implements AutoCloseable {
         access.accept(packet, List.of(), LocalCluster.deadline()).join();
     }
 
-    List<Holding> held(String subscriber) {
+    List<AllocationView> held(String subscriber) {
         return cluster.lookupService
                 .bySubscriber(subscriber, null, Requests.Freshness.ANY, LocalCluster.deadline())
                 .join()

@@ -59,7 +59,7 @@ public class RaftBench {
     @Param({"1", "4", "12"})
     public int groups;
 
-    private final RequestIds ids = new RequestIds();
+    private final RatisRequestIds ids = new RatisRequestIds();
     private final OperatingSystemMXBean process = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     private final List<RaftServer> servers = new ArrayList<>();
     private final List<RaftTransport> transports = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.nexus.cli.bench.baseline;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.cli.bench.report.ReportJson;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProtoJson;
 import java.io.IOException;
@@ -38,7 +38,7 @@ public record Baseline(String note, Map<Ratio, Entry> ratios) {
         try {
             JsonNode root = new ObjectMapper().readTree(file.toFile());
             if (!SCHEMA.equals(root.path("schema").asText())) {
-                throw new CommandFailure(ExitCode.USAGE, file + " is not a " + SCHEMA);
+                throw new CommandException(ExitCode.USAGE, file + " is not a " + SCHEMA);
             }
             Map<Ratio, Entry> ratios = new EnumMap<>(Ratio.class);
             for (Ratio ratio : Ratio.all()) {
@@ -53,7 +53,7 @@ public record Baseline(String note, Map<Ratio, Entry> ratios) {
             }
             return new Baseline(root.path("note").asText(), ratios);
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage());
+            throw new CommandException(ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage());
         }
     }
 

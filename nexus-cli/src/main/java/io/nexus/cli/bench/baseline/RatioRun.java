@@ -2,7 +2,7 @@ package io.nexus.cli.bench.baseline;
 
 import io.nexus.cli.bench.BenchRun;
 import io.nexus.cli.bench.OwnCluster;
-import io.nexus.cli.bench.fleet.Carriage;
+import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.fleet.CpuClock;
 import io.nexus.cli.bench.load.Bounds;
 import io.nexus.cli.bench.load.Job;
@@ -14,9 +14,9 @@ import io.nexus.cli.bench.rivals.Echo;
 import io.nexus.cli.bench.workload.Plan;
 import io.nexus.cli.bench.workload.Watching;
 import io.nexus.cli.bench.workload.Workloads;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.Leftovers;
+import io.nexus.cli.local.DataDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -80,7 +80,7 @@ public final class RatioRun {
     private Speed echo() throws InterruptedException {
         watching.step("echo");
         Path dir = temporary();
-        try (Echo echo = new Echo(launcher, dir, basePort, 1, NODES * CONNECTIONS, Carriage.unary)) {
+        try (Echo echo = new Echo(launcher, dir, basePort, 1, NODES * CONNECTIONS, CallMode.unary)) {
             Job job = echo.allocate();
             load(job, 30);
             double before = echo.cpuSeconds();
@@ -88,7 +88,7 @@ public final class RatioRun {
             double used = echo.cpuSeconds() - before;
             return new Speed(result.perSecond(), used * 1e6 / Math.max(1, result.succeeded()));
         } finally {
-            Leftovers.remove(dir);
+            DataDirectories.remove(dir);
         }
     }
 
@@ -138,7 +138,7 @@ public final class RatioRun {
             throws InterruptedException {
         Plan plan = new Plan(
                 "any",
-                Carriage.unary,
+                CallMode.unary,
                 pace,
                 scaled(duration),
                 warmup == 0 ? Duration.ZERO : scaled(warmup),
@@ -149,7 +149,7 @@ public final class RatioRun {
                 "");
         BenchReport report = new BenchRun(workload, plan, servers, CONNECTIONS, true, false).run(watching, null);
         if (report.verdict().violations() > 0) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.FAILED, report.verdict() + ": " + report.verdict().first());
         }
         return report;

@@ -6,7 +6,7 @@ import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.bench.verify.PoolBook;
 import io.nexus.cli.bench.verify.Verdict;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,7 +70,7 @@ public final class BenchPools {
         long base = (nextBase + units - 1) & -units; // a CIDR begins at a multiple of its size
         nextBase = base + units;
         if (nextBase - BASE > UNITS_MAX) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.USAGE, "more than 16 million addresses; use a smaller --count or fewer --pools");
         }
         for (int tries = 0; ; tries++) {
@@ -104,7 +104,7 @@ public final class BenchPools {
 
     static int units(long subscribers) {
         if (subscribers < 1 || subscribers > UNITS_MAX - RESERVED) {
-            throw new CommandFailure(ExitCode.USAGE, subscribers + " subscribers do not fit a pool of the bench");
+            throw new CommandException(ExitCode.USAGE, subscribers + " subscribers do not fit a pool of the bench");
         }
         return Math.max(UNITS_MIN, Integer.highestOneBit((int) subscribers + RESERVED - 1) << 1);
     }

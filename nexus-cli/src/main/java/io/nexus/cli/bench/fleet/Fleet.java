@@ -4,7 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.StatusResponse;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public final class Fleet implements AutoCloseable {
      * @param carriage of the measured calls
      * @param timeout of each measured call
      */
-    public static Fleet open(List<String> servers, int connectionsEach, Carriage carriage, Duration timeout) {
+    public static Fleet open(List<String> servers, int connectionsEach, CallMode carriage, Duration timeout) {
         NexusClient admin = new NexusClient(servers, ADMIN_TIMEOUT);
         StatusResponse status = answered(() -> admin.status().join());
         List<FleetNode> nodes = new ArrayList<>();
@@ -107,7 +107,7 @@ public final class Fleet implements AutoCloseable {
         return nodes.stream()
                 .filter(node -> node.id().equals(idOrName) || node.name().equals(idOrName))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure(
+                .orElseThrow(() -> new CommandException(
                         ExitCode.USAGE,
                         "no node " + idOrName + "; there are "
                                 + nodes.stream().map(FleetNode::name).toList()));

@@ -30,9 +30,9 @@ final class LibraryCalls implements Calls, AutoCloseable {
     private final NexusClient client;
     private final @Nullable NexusStream stream;
 
-    LibraryCalls(List<String> servers, Carriage carriage, Duration timeout) {
+    LibraryCalls(List<String> servers, CallMode carriage, Duration timeout) {
         this.client = new NexusClient(ClientSettings.of(servers, timeout).withUnderWayMax(UNDER_WAY_MAX));
-        this.stream = carriage == Carriage.streamed ? client.stream() : null;
+        this.stream = carriage == CallMode.streamed ? client.stream() : null;
     }
 
     @Override

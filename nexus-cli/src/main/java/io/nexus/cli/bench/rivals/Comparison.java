@@ -1,15 +1,15 @@
 package io.nexus.cli.bench.rivals;
 
-import io.nexus.cli.bench.fleet.Carriage;
+import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.load.Bounds;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.LoadRun;
 import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.bench.workload.Watching;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.Leftovers;
+import io.nexus.cli.local.DataDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -101,11 +101,11 @@ public final class Comparison {
     /** @return a row for each variant of the system: its durability settings */
     public List<Row> run(Systems system) throws InterruptedException {
         return switch (system) {
-            case echo -> List.of(echo("echo", 1, Carriage.unary, settings.inFlight()));
-            case echo_three -> List.of(echo("echo three", NODES, Carriage.unary, settings.inFlight()));
-            case echo_streamed -> List.of(echo("echo streamed", 1, Carriage.streamed, streamed()));
-            case nexus -> List.of(nexus("nexus", Carriage.unary, settings.inFlight()));
-            case nexus_streamed -> List.of(nexus("nexus streamed", Carriage.streamed, streamed()));
+            case echo -> List.of(echo("echo", 1, CallMode.unary, settings.inFlight()));
+            case echo_three -> List.of(echo("echo three", NODES, CallMode.unary, settings.inFlight()));
+            case echo_streamed -> List.of(echo("echo streamed", 1, CallMode.streamed, streamed()));
+            case nexus -> List.of(nexus("nexus", CallMode.unary, settings.inFlight()));
+            case nexus_streamed -> List.of(nexus("nexus streamed", CallMode.streamed, streamed()));
             case etcd -> {
                 Path program = program("etcd", "etcd-server", List.of());
                 yield List.of(ready("etcd", dir -> new Etcd(program, dir, settings.basePort(), settings.addresses())));
@@ -121,13 +121,13 @@ public final class Comparison {
         };
     }
 
-    private Row echo(String name, int processes, Carriage carriage, int inFlight) throws InterruptedException {
+    private Row echo(String name, int processes, CallMode carriage, int inFlight) throws InterruptedException {
         int connections = Math.max(ECHO_CONNECTIONS, 2 * processes);
         Start start = dir -> new Echo(settings.launcher(), dir, settings.basePort(), processes, connections, carriage);
         return measure(name, start, inFlight, warmup(ECHO_WARMUP), Long.MAX_VALUE);
     }
 
-    private Row nexus(String name, Carriage carriage, int inFlight) throws InterruptedException {
+    private Row nexus(String name, CallMode carriage, int inFlight) throws InterruptedException {
         int spare = SPARE * settings.addresses();
         int addresses = spare + settings.addresses();
         boolean isPatient = settings.warmup().compareTo(COMPILED) >= 0;
@@ -156,7 +156,7 @@ public final class Comparison {
 
     private static Path program(String name, String debianPackage, List<Path> further) {
         return ServerProcess.find(name, further)
-                .orElseThrow(() -> new CommandFailure(
+                .orElseThrow(() -> new CommandException(
                         ExitCode.REFUSED,
                         name + " is not installed; scripts/bench-peers --install installs Debian's " + debianPackage));
     }
@@ -190,7 +190,7 @@ public final class Comparison {
                     found.result(),
                     found.cpuMicros());
         }
-        Leftovers.remove(dir); // after a failure its logs stay
+        DataDirectories.remove(dir); // after a failure its logs stay
         return row;
     }
 

@@ -3,7 +3,7 @@ package io.nexus.cli.bench.rivals;
 import io.grpc.ManagedChannel;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.LookupRequest;
-import io.nexus.cli.bench.fleet.Carriage;
+import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.fleet.FailureReason;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.fleet.StreamedCalls;
@@ -29,7 +29,7 @@ public final class Echo implements Rival {
      * @param port of the first process; the others follow
      * @param connections to all of them together
      */
-    public Echo(Path launcher, Path dir, int port, int processes, int connections, Carriage carriage) {
+    public Echo(Path launcher, Path dir, int port, int processes, int connections, CallMode carriage) {
         for (int i = 0; i < processes; i++) {
             String own = Integer.toString(port + i);
             this.servers.add(ServerProcess.start(
@@ -39,7 +39,7 @@ public final class Echo implements Rival {
             this.connections.add(Fleet.connect("127.0.0.1:" + (port + i % processes)));
         }
         Duration timeout = Duration.ofSeconds(10);
-        this.calls = carriage == Carriage.unary
+        this.calls = carriage == CallMode.unary
                 ? new UnaryEcho(new UnaryCalls(this.connections, timeout))
                 : new StreamedEcho(new StreamedCalls(this.connections, timeout));
         for (int i = 0; i < processes; i++) {

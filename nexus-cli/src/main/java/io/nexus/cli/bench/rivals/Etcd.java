@@ -8,7 +8,7 @@ import io.nexus.cli.bench.fleet.FailureReason;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.fleet.UnaryCalls;
 import io.nexus.cli.bench.load.Job;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -107,7 +107,7 @@ final class Etcd implements Rival {
                 return;
             }
             if (System.nanoTime() > deadline) {
-                throw new CommandFailure(ExitCode.FAILED, "etcd has no leader");
+                throw new CommandException(ExitCode.FAILED, "etcd has no leader");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
         }

@@ -2,13 +2,13 @@ package io.nexus.cli.bench.rivals;
 
 import io.nexus.cli.bench.OwnCluster;
 import io.nexus.cli.bench.fleet.BenchPools;
-import io.nexus.cli.bench.fleet.Carriage;
+import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.verify.PoolBook;
 import io.nexus.cli.bench.verify.Verdict;
 import io.nexus.cli.bench.workload.SingleCalls;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Version;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ public final class NexusSystem implements Rival {
      * @param isPatient it will be warmed up for minutes: then nodes run as they do on machines of their own, with the second
      *     compiler, which few cores profit from only afterwards
      */
-    NexusSystem(Comparison.Settings settings, Path dir, int addresses, Carriage carriage, boolean isPatient) {
+    NexusSystem(Comparison.Settings settings, Path dir, int addresses, CallMode carriage, boolean isPatient) {
         this.holders = new Holders(addresses);
         Map<String, String> environment = new HashMap<>(OwnCluster.segments(settings.segments()));
         if (isPatient) {
@@ -83,7 +83,7 @@ public final class NexusSystem implements Rival {
         fleet.close();
         cluster.close();
         if (verdict.violations() > 0) {
-            throw new CommandFailure(ExitCode.FAILED, verdict + ": " + verdict.first());
+            throw new CommandException(ExitCode.FAILED, verdict + ": " + verdict.first());
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.cli.bench.rivals;
 
 import io.nexus.cli.bench.load.Job;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +78,7 @@ final class Postgres implements Rival {
             connect(port, inFlight, addresses);
         } catch (IOException | RuntimeException e) {
             close();
-            throw new CommandFailure(ExitCode.FAILED, "PostgreSQL: " + e);
+            throw new CommandException(ExitCode.FAILED, "PostgreSQL: " + e);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.nexus.cli.bench.rivals;
 
 import io.nexus.cli.bench.load.Job;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ final class Redis implements Rival {
             this.script = ask("SCRIPT", "LOAD", ALLOCATE);
         } catch (IOException | RuntimeException e) {
             close();
-            throw new CommandFailure(ExitCode.FAILED, "Redis: " + e);
+            throw new CommandException(ExitCode.FAILED, "Redis: " + e);
         }
     }
 

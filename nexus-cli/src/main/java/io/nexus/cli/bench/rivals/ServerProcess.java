@@ -1,6 +1,6 @@
 package io.nexus.cli.bench.rivals;
 
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.io.File;
 import java.io.IOException;
@@ -50,7 +50,7 @@ final class ServerProcess implements AutoCloseable {
             Runtime.getRuntime().addShutdownHook(server.atExit);
             return server;
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.FAILED, "cannot start " + name + ": " + e.getMessage());
+            throw new CommandException(ExitCode.FAILED, "cannot start " + name + ": " + e.getMessage());
         }
     }
 
@@ -68,7 +68,7 @@ final class ServerProcess implements AutoCloseable {
                 String text = Files.readString(output, StandardCharsets.UTF_8).strip();
                 if (!ended || program.exitValue() != 0) {
                     program.destroyForcibly();
-                    throw new CommandFailure(ExitCode.FAILED, command.get(0) + " failed: " + text);
+                    throw new CommandException(ExitCode.FAILED, command.get(0) + " failed: " + text);
                 }
                 return text;
             } finally {
@@ -100,7 +100,7 @@ final class ServerProcess implements AutoCloseable {
         long deadline = System.nanoTime() + limit.toNanos();
         while (!listens(port)) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
-                throw new CommandFailure(ExitCode.FAILED, name + " did not come up; see " + log);
+                throw new CommandException(ExitCode.FAILED, name + " did not come up; see " + log);
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -6,7 +6,7 @@ import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.bench.fleet.FleetNode;
 import io.nexus.cli.bench.report.BenchReport.Figure;
 import io.nexus.cli.bench.verify.PoolBook;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ final class CatchUpWorkload implements Workload {
     @Override
     public void run(Session session) throws InterruptedException {
         if (session.fleet().nodes().size() < 2) {
-            throw new CommandFailure(ExitCode.USAGE, "catchup needs a cluster of at least two nodes");
+            throw new CommandException(ExitCode.USAGE, "catchup needs a cluster of at least two nodes");
         }
         int subscribers = session.plan().subscribers();
         session.watching().step("create a pool");
@@ -119,7 +119,7 @@ final class CatchUpWorkload implements Workload {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new CommandFailure(ExitCode.UNAVAILABLE, otherwise + " within " + LIMIT.toMinutes() + " minutes");
+                throw new CommandException(ExitCode.UNAVAILABLE, otherwise + " within " + LIMIT.toMinutes() + " minutes");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

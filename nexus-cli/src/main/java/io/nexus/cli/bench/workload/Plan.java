@@ -1,6 +1,6 @@
 package io.nexus.cli.bench.workload;
 
-import io.nexus.cli.bench.fleet.Carriage;
+import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.load.Bounds;
 import io.nexus.cli.bench.load.Pace;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import java.time.Duration;
  */
 public record Plan(
         String target,
-        Carriage carriage,
+        CallMode carriage,
         Pace pace,
         Duration duration,
         Duration warmup,

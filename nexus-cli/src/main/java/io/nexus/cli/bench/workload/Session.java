@@ -12,7 +12,7 @@ import io.nexus.cli.bench.load.NotedTicket;
 import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.verify.PoolBook;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.time.Duration;
 import java.util.List;
@@ -144,7 +144,7 @@ public final class Session {
             result = round(what, pending.size(), number -> pending.get((int) number), task, again);
         }
         if (!again.isEmpty() || result.failed() > 0) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.UNAVAILABLE,
                     "could not " + what + ": " + result.failures() + " after " + ROUNDS + " tries");
         }

@@ -5,11 +5,11 @@ import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
-import io.nexus.cli.command.option.Given;
+import io.nexus.cli.command.option.NonEmptyText;
 import io.nexus.cli.command.option.Iaid;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.util.concurrent.Callable;
@@ -28,13 +28,13 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "SUBSCRIBER", converter = Given.class, description = "subscriber id")
+    @Parameters(arity = "0..1", paramLabel = "SUBSCRIBER", converter = NonEmptyText.class, description = "subscriber id")
     String subscriber = "";
 
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
-            converter = Given.class,
+            converter = NonEmptyText.class,
             description = "pool id")
     String pool = "";
 
@@ -46,25 +46,25 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Option(
             names = "--gateway",
             paramLabel = "GATEWAY",
-            converter = Given.class,
+            converter = NonEmptyText.class,
             description = "free everything in the pool that was given through this gateway")
     String gateway = "";
 
     @Option(
             names = "--all-of-gateway",
             paramLabel = "GATEWAY",
-            converter = Given.class,
+            converter = NonEmptyText.class,
             description = "the same in all pools, one command for each of them")
     String allOfGateway = "";
 
     @Option(
             names = "--ip",
             paramLabel = "ADDRESS",
-            converter = Given.class,
+            converter = NonEmptyText.class,
             description = "free only this address or prefix")
     String ip = "";
 
-    @Option(names = "--duid", paramLabel = "HEX", converter = Given.class, description = "DHCPv6 client id")
+    @Option(names = "--duid", paramLabel = "HEX", converter = NonEmptyText.class, description = "DHCPv6 client id")
     String duid = "";
 
     @Option(names = "--iaid", paramLabel = "N", converter = Iaid.class, description = "DHCPv6 identity association")
@@ -76,7 +76,7 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Option(
             names = "--request-id",
             paramLabel = "ID",
-            converter = Given.class,
+            converter = NonEmptyText.class,
             description = "name of this request, to repeat it safely")
     String requestId = "";
 
@@ -91,21 +91,21 @@ public final class ReleaseCommand implements Callable<Integer> {
         String through = gateway.isEmpty() ? allOfGateway : gateway;
         boolean isOfGateway = !through.isEmpty();
         if (isOfGateway == !subscriber.isEmpty() || (!gateway.isEmpty() && !allOfGateway.isEmpty())) {
-            throw new CommandFailure(ExitCode.USAGE, "name a subscriber, or --gateway, or --all-of-gateway");
+            throw new CommandException(ExitCode.USAGE, "name a subscriber, or --gateway, or --all-of-gateway");
         }
         boolean isOfOne = decline || !(ip + duid).isEmpty() || iaid != 0 || generation != 0;
         if (all && (isOfGateway || isOfOne)) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.USAGE, "--all goes with a subscriber, --pool and --request-id, and with nothing else");
         }
         if (isOfGateway && isOfOne) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.USAGE,
                     "--ip, --duid, --iaid, --generation and --decline say what of a subscriber is meant: a gateway is"
                             + " released whole");
         }
         if (!all && pool.isEmpty() != !allOfGateway.isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "name a --pool, or all pools with --all or --all-of-gateway");
+            throw new CommandException(ExitCode.USAGE, "name a --pool, or all pools with --all or --all-of-gateway");
         }
         return isOfGateway ? releaseGateway(through) : releaseSubscriber();
     }

@@ -7,7 +7,7 @@ import io.nexus.api.v1.RenewResponse;
 import io.nexus.cli.command.option.Iaid;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -65,7 +65,7 @@ public final class RenewCommand implements Callable<Integer> {
             return renewAll();
         }
         if (pool.isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "name a --pool, or all pools with --all");
+            throw new CommandException(ExitCode.USAGE, "name a --pool, or all pools with --all");
         }
         RenewRequest request = RenewRequest.newBuilder()
                 .setSubscriberId(subscriber)
@@ -89,7 +89,7 @@ public final class RenewCommand implements Callable<Integer> {
 
     private int renewAll() {
         if (!duid.isEmpty() || iaid != 0 || generation != 0) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.USAGE,
                     "--all goes with a subscriber, --pool, --ttl and --request-id, and with nothing else");
         }

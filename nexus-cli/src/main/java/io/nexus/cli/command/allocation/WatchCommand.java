@@ -14,7 +14,7 @@ import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.command.pool.PoolCommand;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProtoJson;
 import java.util.Iterator;
@@ -120,7 +120,7 @@ public final class WatchCommand implements Callable<Integer> {
                     ? ExitCode.USAGE
                     : passes ? ExitCode.UNAVAILABLE : ExitCode.FAILED;
             String said = status.getDescription();
-            throw new CommandFailure(
+            throw new CommandException(
                     code,
                     (said == null ? status.getCode().name() : said)
                             + (token.isEmpty() ? "" : "; go on with --since " + token));

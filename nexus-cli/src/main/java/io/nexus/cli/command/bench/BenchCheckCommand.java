@@ -5,7 +5,7 @@ import io.nexus.cli.bench.baseline.Baseline;
 import io.nexus.cli.bench.baseline.Ratio;
 import io.nexus.cli.bench.baseline.RatioRun;
 import io.nexus.cli.command.cluster.DemoCommand;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.Table;
@@ -101,7 +101,7 @@ public final class BenchCheckCommand implements Callable<Integer> {
         try {
             Files.writeString(file, baseline.json() + "\n");
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.FAILED, "cannot write " + file + ": " + e);
+            throw new CommandException(ExitCode.FAILED, "cannot write " + file + ": " + e);
         }
     }
 }

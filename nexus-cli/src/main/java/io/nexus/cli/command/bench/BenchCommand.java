@@ -3,7 +3,7 @@ package io.nexus.cli.command.bench;
 import io.nexus.cli.bench.BenchRun;
 import io.nexus.cli.bench.OwnCluster;
 import io.nexus.cli.bench.ProgressLine;
-import io.nexus.cli.bench.fleet.Carriage;
+import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.report.ReportHtml;
@@ -13,7 +13,7 @@ import io.nexus.cli.bench.workload.Plan;
 import io.nexus.cli.bench.workload.Workloads;
 import io.nexus.cli.command.cluster.DemoCommand;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Colors;
 import java.io.IOException;
@@ -58,7 +58,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--calls",
             paramLabel = "unary|streamed",
             description = "how they travel: one by one, or many on a stream. Default: ${DEFAULT-VALUE}")
-    Carriage carriage = Carriage.unary;
+    CallMode carriage = CallMode.unary;
 
     @Option(names = "--in-flight", paramLabel = "N", description = "calls at a time. Default: ${DEFAULT-VALUE}")
     int inFlight = 64;
@@ -117,7 +117,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (workload == null) {
-            throw new CommandFailure(ExitCode.USAGE, "which workload? " + List.of(Workloads.values()));
+            throw new CommandException(ExitCode.USAGE, "which workload? " + List.of(Workloads.values()));
         }
         Plan plan = plan(workload);
         ProgressLine progress = new ProgressLine(server.err(), Colors.detect().on());
@@ -173,7 +173,7 @@ public final class BenchCommand implements Callable<Integer> {
             try {
                 Files.writeString(html, ReportHtml.write(report));
             } catch (IOException e) {
-                throw new CommandFailure(ExitCode.FAILED, "cannot write " + html + ": " + e);
+                throw new CommandException(ExitCode.FAILED, "cannot write " + html + ": " + e);
             }
         }
         if (server.json()) {
@@ -186,7 +186,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     static void require(boolean holds, String otherwise) {
         if (!holds) {
-            throw new CommandFailure(ExitCode.USAGE, otherwise);
+            throw new CommandException(ExitCode.USAGE, otherwise);
         }
     }
 

@@ -7,7 +7,7 @@ import io.nexus.cli.bench.ProgressLine;
 import io.nexus.cli.bench.rivals.Comparison;
 import io.nexus.cli.bench.rivals.ComparisonReport;
 import io.nexus.cli.command.cluster.DemoCommand;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Colors;
 import java.io.IOException;
@@ -118,7 +118,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
         for (Comparison.Systems system : systems) {
             try {
                 rows.addAll(comparison.run(system));
-            } catch (CommandFailure e) {
+            } catch (CommandException e) {
                 if (system == Comparison.Systems.nexus || system == Comparison.Systems.nexus_streamed) {
                     throw e;
                 }
@@ -138,7 +138,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
         } catch (DirectoryNotEmptyException e) {
             out.println("logs of what failed are in " + dir);
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.FAILED, "cannot remove " + dir + ": " + e);
+            throw new CommandException(ExitCode.FAILED, "cannot remove " + dir + ": " + e);
         }
     }
 
@@ -147,7 +147,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
             try {
                 Files.writeString(json, report.json() + "\n");
             } catch (IOException e) {
-                throw new CommandFailure(ExitCode.FAILED, "cannot write " + json + ": " + e);
+                throw new CommandException(ExitCode.FAILED, "cannot write " + json + ": " + e);
             }
         }
     }
@@ -159,7 +159,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
             Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
             return dir;
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.FAILED, "cannot make a directory: " + e);
+            throw new CommandException(ExitCode.FAILED, "cannot make a directory: " + e);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.nexus.cli.command.cluster;
 
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.local.Rehearsal;
+import io.nexus.cli.local.CdsTrainingRun;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,13 +21,13 @@ public final class ArchiveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (System.getProperty(FILE) == null) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.USAGE, "start this through scripts/nexus: it knows where the archive belongs");
         }
         try {
-            Rehearsal.run();
+            CdsTrainingRun.run();
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.FAILED, "the rehearsal failed: " + e.getMessage());
+            throw new CommandException(ExitCode.FAILED, "the rehearsal failed: " + e.getMessage());
         }
         return ExitCode.OK.code();
     }

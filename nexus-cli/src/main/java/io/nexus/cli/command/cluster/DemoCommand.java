@@ -1,11 +1,11 @@
 package io.nexus.cli.command.cluster;
 
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.demo.DemoTour;
 import io.nexus.cli.demo.Subscriber;
-import io.nexus.cli.local.DemoCluster;
-import io.nexus.cli.local.Leftovers;
+import io.nexus.cli.local.LocalCluster;
+import io.nexus.cli.local.DataDirectories;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.output.Colors;
 import java.io.PrintWriter;
@@ -70,13 +70,13 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        DemoCluster cluster = new DemoCluster(SIZE, dir.toAbsolutePath(), basePort, launcher(), Map.of());
+        LocalCluster cluster = new LocalCluster(SIZE, dir.toAbsolutePath(), basePort, launcher(), Map.of());
         if (action == Action.stop) {
             return stop(cluster);
         }
         List<Subscriber> people = Subscriber.read(subscribers);
         refuseIfRunning(cluster);
-        DemoCluster.requireFreePorts(SIZE, basePort);
+        LocalCluster.requireFreePorts(SIZE, basePort);
         clear(dir.toAbsolutePath());
         PrintWriter out = out();
         out.println("Nexus demo: three real nodes on loopback, data under " + dir.toAbsolutePath());
@@ -99,7 +99,7 @@ public final class DemoCommand implements Callable<Integer> {
         return finished ? ExitCode.OK.code() : ExitCode.FAILED.code();
     }
 
-    private Integer stop(DemoCluster cluster) {
+    private Integer stop(LocalCluster cluster) {
         boolean any = cluster.nodes().stream().anyMatch(NodeProcess::running);
         boolean orderly = cluster.stop();
         out().println(any ? "stopped; the data stays in " + dir.toAbsolutePath() : "no demo cluster runs here");
@@ -107,22 +107,22 @@ public final class DemoCommand implements Callable<Integer> {
         return orderly ? ExitCode.OK.code() : ExitCode.FAILED.code();
     }
 
-    private void refuseIfRunning(DemoCluster cluster) {
+    private void refuseIfRunning(LocalCluster cluster) {
         if (cluster.nodes().stream().anyMatch(NodeProcess::running)) {
-            throw new CommandFailure(ExitCode.REFUSED, "the demo cluster runs already; end it: " + stopCommand());
+            throw new CommandException(ExitCode.REFUSED, "the demo cluster runs already; end it: " + stopCommand());
         }
     }
 
     /** Only removes what an earlier demo made: directories with the names of its nodes. */
     private static void clear(Path dir) {
         try {
-            Leftovers.removeNodes(dir, SIZE);
+            DataDirectories.removeNodes(dir, SIZE);
         } catch (UncheckedIOException e) {
-            throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()));
+            throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()));
         }
     }
 
-    private void where(DemoCluster cluster, PrintWriter out) {
+    private void where(LocalCluster cluster, PrintWriter out) {
         NodeProcess first = cluster.nodes().get(0);
         out.println();
         out.println("The cluster stays up. Look around:");
@@ -157,7 +157,7 @@ public final class DemoCommand implements Callable<Integer> {
     public static Path launcher() {
         String launcher = System.getProperty("nexus.launcher");
         if (launcher == null) {
-            throw new CommandFailure(ExitCode.USAGE, "start this through scripts/nexus: it knows how to start nodes");
+            throw new CommandException(ExitCode.USAGE, "start this through scripts/nexus: it knows how to start nodes");
         }
         return Path.of(launcher);
     }

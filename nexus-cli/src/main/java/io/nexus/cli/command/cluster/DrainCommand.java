@@ -5,7 +5,7 @@ import io.nexus.api.v1.DrainNodeRequest;
 import io.nexus.api.v1.NodeChange;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class DrainCommand implements Callable<Integer> {
     RequestIdOption requestId = new RequestIdOption();
 
     @Mixin
-    NodeOrder order = new NodeOrder();
+    NodeArgument order = new NodeArgument();
 
     @Option(names = "--undo", description = "let it lead again")
     boolean undo;
@@ -51,13 +51,13 @@ public final class DrainCommand implements Callable<Integer> {
                         .build())));
         List<String> kept = new ArrayList<>();
         boolean done = undo
-                || new NodeWait(server).until(waitSeconds, status -> {
+                || new MembershipWait(server).until(waitSeconds, status -> {
                     kept.clear();
-                    kept.addAll(NodeWait.kept(status, change.getNodeId()));
-                    return NodeWait.led(status, change.getNodeId()) <= 0;
+                    kept.addAll(MembershipWait.kept(status, change.getNodeId()));
+                    return MembershipWait.led(status, change.getNodeId()) <= 0;
                 });
         if (!done) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.UNAVAILABLE,
                     "node " + change.getName() + " is draining but still leads something: nexus status says what");
         }

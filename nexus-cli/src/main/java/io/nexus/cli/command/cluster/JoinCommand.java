@@ -1,7 +1,7 @@
 package io.nexus.cli.command.cluster;
 
-import io.nexus.api.cluster.identity.JoinOrder;
-import io.nexus.api.cluster.identity.JoinOrderFile;
+import io.nexus.api.cluster.identity.JoinInstruction;
+import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.cli.command.option.NodeAddress;
 import io.nexus.cli.common.ExitCode;
@@ -48,7 +48,7 @@ public final class JoinCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         NodeConfig config = ServeCommand.configuration(file);
         Path directory = config.node().dataDir().toAbsolutePath();
-        new JoinOrderFile(directory).write(new JoinOrder(address, token.strip()));
+        new JoinInstructionFile(directory).write(new JoinInstruction(address, token.strip()));
         return prepareOnly ? ExitCode.OK.code() : ServeCommand.serve(config);
     }
 }

@@ -5,7 +5,7 @@ import io.nexus.api.v1.LeaveNodeRequest;
 import io.nexus.api.v1.NodeChange;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -26,7 +26,7 @@ public final class LeaveCommand implements Callable<Integer> {
     RequestIdOption requestId = new RequestIdOption();
 
     @Mixin
-    NodeOrder order = new NodeOrder();
+    NodeArgument order = new NodeArgument();
 
     @Option(names = "--undo", description = "let it stay after all; what moved already moves back")
     boolean undo;
@@ -48,8 +48,8 @@ public final class LeaveCommand implements Callable<Integer> {
                         .setUndo(undo)
                         .build())));
         if (!undo
-                && !new NodeWait(server).until(waitSeconds, status -> !NodeWait.inRoster(status, change.getNodeId()))) {
-            throw new CommandFailure(
+                && !new MembershipWait(server).until(waitSeconds, status -> !MembershipWait.inRoster(status, change.getNodeId()))) {
+            throw new CommandException(
                     ExitCode.UNAVAILABLE,
                     "node " + change.getName() + " is leaving but not gone yet: nexus status --watch says why");
         }

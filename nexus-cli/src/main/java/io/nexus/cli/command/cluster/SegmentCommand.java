@@ -14,7 +14,7 @@ import io.nexus.api.v1.StatusRequest;
 import io.nexus.api.v1.SurveyedCopy;
 import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProtoJson;
 import io.nexus.cli.output.Table;
@@ -107,7 +107,7 @@ public final class SegmentCommand {
                     .build();
         }
 
-        private static CommandFailure failure(StatusRuntimeException e) {
+        private static CommandException failure(StatusRuntimeException e) {
             ExitCode code = switch (e.getStatus().getCode()) {
                 case INVALID_ARGUMENT, FAILED_PRECONDITION -> ExitCode.REFUSED;
                 case UNAVAILABLE -> ExitCode.UNAVAILABLE;
@@ -115,7 +115,7 @@ public final class SegmentCommand {
                 default -> ExitCode.FAILED;
             };
             String said = e.getStatus().getDescription();
-            return new CommandFailure(code, said == null ? e.getStatus().toString() : said);
+            return new CommandException(code, said == null ? e.getStatus().toString() : said);
         }
 
         private void print(RecoverEvent event) {

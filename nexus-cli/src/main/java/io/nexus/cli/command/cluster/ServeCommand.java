@@ -1,11 +1,11 @@
 package io.nexus.cli.command.cluster;
 
-import io.nexus.api.cluster.bootstrap.JoinRefused;
-import io.nexus.api.cluster.identity.IdentityRefused;
+import io.nexus.api.cluster.bootstrap.JoinRefusedException;
+import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.node.NexusNode;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Version;
 import io.nexus.statemachine.storage.StorageFailure;
@@ -89,23 +89,23 @@ public final class ServeCommand implements Callable<Integer> {
     /** One sentence and the code that says whether a restart may help; what is none of these is a bug of ours. */
     public static RuntimeException refused(Exception failure) {
         String why = String.valueOf(failure.getMessage());
-        if (failure instanceof IdentityRefused refused) {
-            return new CommandFailure(exitCode(refused), why);
+        if (failure instanceof DataDirectoryException refused) {
+            return new CommandException(exitCode(refused), why);
         }
         if (failure instanceof UncheckedIOException unchecked) {
-            return new CommandFailure(ExitCode.STORAGE, "cannot start: " + why + ": " + unchecked.getCause());
+            return new CommandException(ExitCode.STORAGE, "cannot start: " + why + ": " + unchecked.getCause());
         }
         if (failure instanceof StorageFailure) {
             Throwable cause = failure.getCause();
-            return new CommandFailure(ExitCode.STORAGE, "cannot start: " + why + (cause == null ? "" : ": " + cause));
+            return new CommandException(ExitCode.STORAGE, "cannot start: " + why + (cause == null ? "" : ": " + cause));
         }
         if (failure instanceof IOException) {
-            return new CommandFailure(ExitCode.REFUSED, "cannot start: " + why);
+            return new CommandException(ExitCode.REFUSED, "cannot start: " + why);
         }
         return failure instanceof RuntimeException bug ? bug : new IllegalStateException(failure);
     }
 
-    private static ExitCode exitCode(IdentityRefused refused) {
+    private static ExitCode exitCode(DataDirectoryException refused) {
         return refused.byConfiguration() ? ExitCode.USAGE : ExitCode.STORAGE;
     }
 
@@ -135,7 +135,7 @@ public final class ServeCommand implements Callable<Integer> {
         ConfigLoader.Loaded loaded = ConfigLoader.load(file, System.getenv(), machineName());
         loaded.warnings().forEach(warning -> LOG.atWarn().log(warning));
         if (loaded.config() == null) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.USAGE, "the configuration is wrong:\n  " + String.join("\n  ", loaded.errors()));
         }
         StringBuilder values = new StringBuilder("configuration in effect:");
@@ -161,8 +161,8 @@ public final class ServeCommand implements Callable<Integer> {
 
     /** A node that cannot keep its word stops at once: no orderly end can be trusted now, and none is needed. */
     private static void fatal(String what, Throwable cause) {
-        if (cause instanceof JoinRefused || cause instanceof IdentityRefused) {
-            ExitCode code = cause instanceof IdentityRefused refused ? exitCode(refused) : ExitCode.REFUSED;
+        if (cause instanceof JoinRefusedException || cause instanceof DataDirectoryException) {
+            ExitCode code = cause instanceof DataDirectoryException refused ? exitCode(refused) : ExitCode.REFUSED;
             LOG.atError().log("{} This node stops (exit code {}).", what, code.code());
             Runtime.getRuntime().halt(code.code());
         }

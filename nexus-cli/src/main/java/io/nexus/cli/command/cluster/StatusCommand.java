@@ -96,7 +96,7 @@ public final class StatusCommand implements Callable<Integer> {
                 + ", nexus " + status.getVersion());
         status.getNotReadyBecauseList().forEach(reason -> server.print("not ready: " + reason));
         status.getWarningsList().forEach(warning -> server.print("warning: " + warning));
-        NodeWait.moves(status).forEach(move -> server.print("moving: " + move));
+        MembershipWait.moves(status).forEach(move -> server.print("moving: " + move));
         server.print("");
         Table nodes = new Table("NODE", "STATE", "STANDING", "SEEN", "LEADS", "HOSTS", "GRPC", "HTTP", "ID");
         for (NodeStatus node : status.getNodesList()) {

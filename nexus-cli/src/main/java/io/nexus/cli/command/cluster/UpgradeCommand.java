@@ -12,7 +12,7 @@ import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.UpgradeServiceGrpc;
 import io.nexus.api.v1.UpgradeStatus;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.util.ArrayList;
@@ -88,7 +88,7 @@ public final class UpgradeCommand {
                     server, UpgradeServiceGrpc.getFinalizeUpgradeMethod(), FinalizeUpgradeRequest.getDefaultInstance());
             int level = response.getFeatureLevel();
             List<NodeFeatureLevel> behind = new ArrayList<>();
-            boolean stored = new NodeWait(server).until(waitSeconds, unused -> {
+            boolean stored = new MembershipWait(server).until(waitSeconds, unused -> {
                 List<NodeFeatureLevel> nodes = status(server).getNodesList();
                 behind.clear();
                 nodes.stream()
@@ -98,7 +98,7 @@ public final class UpgradeCommand {
             });
             if (!stored) {
                 String names = behind.stream().map(NodeFeatureLevel::getName).collect(Collectors.joining(", "));
-                throw new CommandFailure(
+                throw new CommandException(
                         ExitCode.UNAVAILABLE,
                         "The cluster is at feature level " + level + ", but not every node has stored it yet"
                                 + (names.isEmpty() ? "" : ": " + names) + ". Run `nexus upgrade status`.");
@@ -135,7 +135,7 @@ public final class UpgradeCommand {
                 rethrowUnlessUnimplemented(e);
             }
         }
-        throw new CommandFailure(
+        throw new CommandException(
                 ExitCode.REFUSED,
                 "The cluster is at feature level 0, and every running node supports only that level: "
                         + running.stream().map(NodeStatus::getName).collect(Collectors.joining(", "))

@@ -15,7 +15,7 @@ import io.nexus.api.v1.VerifyResponse;
 import io.nexus.api.v1.Violation;
 import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
@@ -104,7 +104,7 @@ public final class VerifyCommand implements Callable<Integer> {
             }
             progress(answer.getProgress());
         }
-        throw new CommandFailure(ExitCode.FAILED, "the node ended the call without a report");
+        throw new CommandException(ExitCode.FAILED, "the node ended the call without a report");
     }
 
     private void progress(VerifyProgress progress) {
@@ -122,14 +122,14 @@ public final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    private static CommandFailure failure(Status status) {
+    private static CommandException failure(Status status) {
         ExitCode code = switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED -> ExitCode.UNAVAILABLE;
             case INVALID_ARGUMENT -> ExitCode.USAGE;
             default -> ExitCode.FAILED;
         };
         String said = status.getDescription();
-        return new CommandFailure(code, said == null ? status.getCode().name() : said);
+        return new CommandException(code, said == null ? status.getCode().name() : said);
     }
 
     /* --------------- for people --------------- */

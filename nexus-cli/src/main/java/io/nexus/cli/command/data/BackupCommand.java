@@ -12,7 +12,7 @@ import io.nexus.cli.backup.BackupRun;
 import io.nexus.cli.backup.Manifest;
 import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
@@ -161,7 +161,7 @@ public final class BackupCommand implements Callable<Integer> {
         try {
             return job.run();
         } catch (BackupFailure e) {
-            throw new CommandFailure(
+            throw new CommandException(
                     e.stale() ? ExitCode.UNAVAILABLE : ExitCode.REFUSED, String.valueOf(e.getMessage()));
         } catch (StatusRuntimeException e) {
             ExitCode code = switch (e.getStatus().getCode()) {
@@ -172,7 +172,7 @@ public final class BackupCommand implements Callable<Integer> {
                 default -> ExitCode.FAILED;
             };
             String said = e.getStatus().getDescription();
-            throw new CommandFailure(code, said == null ? e.getStatus().toString() : said);
+            throw new CommandException(code, said == null ? e.getStatus().toString() : said);
         }
     }
 }

@@ -7,7 +7,7 @@ import io.nexus.api.v1.ListAllocationsResponse;
 import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.cli.command.option.ClusterOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.transfer.AllocationPages;
@@ -123,7 +123,7 @@ public final class ExportCommand implements Callable<Integer> {
                 .toList();
         for (String id : pools) {
             if (found.stream().noneMatch(pool -> pool.getSpec().getId().equals(id))) {
-                throw new CommandFailure(ExitCode.NOT_FOUND, "there is no pool " + id);
+                throw new CommandException(ExitCode.NOT_FOUND, "there is no pool " + id);
             }
         }
         Set<Integer> segments = found.stream().map(Pool::getSegment).collect(Collectors.toSet());
@@ -138,7 +138,7 @@ public final class ExportCommand implements Callable<Integer> {
         for (AsOf one : asOf) {
             long millis = one.getStalenessMs();
             if (maxAgeSeconds > 0 && (millis < 0 || millis > TimeUnit.SECONDS.toMillis(maxAgeSeconds))) {
-                throw new CommandFailure(
+                throw new CommandException(
                         ExitCode.UNAVAILABLE,
                         "what the node has is " + (millis < 0 ? "of unknown age" : millis / 1_000 + " s old")
                                 + ": ask another one with --server, or take it as it is with --max-age 0");

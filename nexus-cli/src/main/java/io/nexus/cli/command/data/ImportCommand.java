@@ -6,7 +6,7 @@ import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.command.option.ClusterOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
@@ -140,17 +140,17 @@ public final class ImportCommand implements Callable<Integer> {
                         bytes, StandardCharsets.UTF_8.newDecoder()))) { // which passes nothing over
             read.read(in);
         } catch (CharacterCodingException e) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.USAGE,
                     "the file is not UTF-8: convert it with iconv, for example iconv -f WINDOWS-1252 -t UTF-8; nothing was done");
         } catch (java.nio.file.NoSuchFileException e) {
-            throw new CommandFailure(ExitCode.USAGE, "there is no file " + file);
+            throw new CommandException(ExitCode.USAGE, "there is no file " + file);
         }
         if (read.problemCount() > 0) {
             read.problems().stream()
                     .limit(PROBLEMS_SHOWN)
                     .forEach(problem -> cluster.err().println(problem));
-            throw new CommandFailure(ExitCode.USAGE, read.problemCount() + " lines are wrong; nothing was done");
+            throw new CommandException(ExitCode.USAGE, read.problemCount() + " lines are wrong; nothing was done");
         }
         return read;
     }

@@ -5,7 +5,7 @@ import io.nexus.cli.backup.BackupChain;
 import io.nexus.cli.backup.ConflictFile;
 import io.nexus.cli.backup.RestoreRun;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProtoJson;
 import io.nexus.cli.output.Table;
@@ -70,7 +70,7 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (lostRecords && pool != null) {
-            throw new CommandFailure(ExitCode.USAGE, "--lost-records brings back records only: leave out --pool");
+            throw new CommandException(ExitCode.USAGE, "--lost-records brings back records only: leave out --pool");
         }
         Path from = Objects.requireNonNull(directory);
         BackupChain backup = BackupCommand.told(() -> {
@@ -103,7 +103,7 @@ public final class RestoreCommand implements Callable<Integer> {
         try {
             return new ConflictFile(file);
         } catch (IOException e) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.USAGE, "cannot write " + file + ": name a file for what is not entered with --conflicts");
         }
     }

@@ -11,7 +11,7 @@ public final class FreshnessOptions {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            converter = Given.class,
+            converter = NonEmptyText.class,
             description = "see at least this write: the token that it answered with")
     String token = "";
 

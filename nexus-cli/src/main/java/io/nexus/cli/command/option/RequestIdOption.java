@@ -8,7 +8,7 @@ public final class RequestIdOption {
     @Option(
             names = "--request-id",
             paramLabel = "ID",
-            converter = Given.class,
+            converter = NonEmptyText.class,
             description = "ID of an earlier run, to retry it without a second effect. Default: a new ID")
     public String id = "";
 

@@ -2,7 +2,7 @@ package io.nexus.cli.command.option;
 
 import com.google.protobuf.Message;
 import io.nexus.api.client.NexusClient;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.ProtoJson;
@@ -85,7 +85,7 @@ public final class ServerOptions {
     static long millis(double timeoutSeconds) {
         long millis = (long) (timeoutSeconds * 1000);
         if (millis < 1) {
-            throw new CommandFailure(ExitCode.USAGE, "--timeout must be more than 0 seconds");
+            throw new CommandException(ExitCode.USAGE, "--timeout must be more than 0 seconds");
         }
         return millis;
     }

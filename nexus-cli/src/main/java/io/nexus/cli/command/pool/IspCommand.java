@@ -12,7 +12,7 @@ import io.nexus.api.v1.PutIspResponse;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.util.LinkedHashMap;
@@ -207,7 +207,7 @@ public final class IspCommand {
             PutIspResponse response = server.call(client -> client.catalogue().putIsp(requestId.on(request.build())));
             boolean needsPolicies = secondLine == SecondLine.reject || partialLogin == PartialLogin.admit;
             if (needsPolicies && response.getIsp().getSecondLine().isEmpty()) {
-                throw new CommandFailure(
+                throw new CommandException(
                         ExitCode.REFUSED,
                         "the node runs an older version and wrote ISP " + id
                                 + " without its login policy: finish the upgrade first");

@@ -1,7 +1,7 @@
 package io.nexus.cli.command.pool;
 
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import io.nexus.statemachine.model.AddressText;
@@ -68,7 +68,7 @@ final class PoolAddressOptions {
                 || (asked.getAllAddresses() && !created.getAllAddresses())
                 || (!asked.getRadiusAttribute().isEmpty()
                         && created.getRadiusAttribute().isEmpty())) {
-            throw new CommandFailure(
+            throw new CommandException(
                     ExitCode.REFUSED,
                     "the node runs an older version and created pool " + created.getId() + " without --range,"
                             + " --all-addresses and --radius-attribute: delete the pool and finish the upgrade first");

@@ -11,7 +11,7 @@ import io.nexus.api.v1.Shrinking;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Table;
 import java.time.Duration;
@@ -105,12 +105,12 @@ public final class PoolCommand {
         String node = "";
 
         @Mixin
-        PoolTermsOptions terms = new PoolTermsOptions();
+        LeasePolicyOptions terms = new LeasePolicyOptions();
 
         @Override
         public Integer call() {
             if (cidr.isEmpty() && addresses.range == null) {
-                throw new CommandFailure(
+                throw new CommandException(
                         ExitCode.USAGE, "Missing required option: '--cidr=CIDR' or '--range=FIRST-LAST'");
             }
             PoolSpec spec = terms.putTo(addresses.putTo(PoolSpec.newBuilder()))
@@ -220,7 +220,7 @@ public final class PoolCommand {
             table.row("crossed", pool.getThresholdCrossed() + " %");
         }
         PoolAddressOptions.show(spec, table);
-        PoolTermsOptions.show(spec, table);
+        LeasePolicyOptions.show(spec, table);
         spec.getMetadataMap().forEach((key, value) -> table.row("meta " + key, value));
         if (!pool.getToken().isEmpty()) {
             table.row("token", pool.getToken());

@@ -5,7 +5,7 @@ import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,7 +39,7 @@ final class PoolDeleteCommand implements Callable<Integer> {
             if (next.isEmpty()) {
                 throw refused;
             }
-            throw new CommandFailure(ExitCode.of(refused), refused.getMessage() + " [" + refused.reason() + "]" + next);
+            throw new CommandException(ExitCode.of(refused), refused.getMessage() + " [" + refused.reason() + "]" + next);
         }
     }
 

@@ -70,7 +70,7 @@ final class PoolUpdateCommand implements Callable<Integer> {
     Boolean drain;
 
     @Mixin
-    PoolTermsOptions terms = new PoolTermsOptions();
+    LeasePolicyOptions terms = new LeasePolicyOptions();
 
     @Override
     public Integer call() {

@@ -8,7 +8,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -46,7 +46,7 @@ class ClockStepSystemTest {
 
             lab.nodes().forEach(node -> node.jumpClock(Duration.ofHours(1)));
             assertOnlyShortLeaseExpires(first, "replicated", "after-step");
-            assertThat(DemoCluster.status(first.process()).getWarningsList())
+            assertThat(LocalCluster.status(first.process()).getWarningsList())
                     .anyMatch(warning -> warning.contains("behind the wall clock"));
             assertThat(lagSeconds(first)).isBetween(3_595.0, 3_605.0);
 

@@ -1,6 +1,6 @@
 package io.nexus.cli.system.lab;
 
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.FreePorts;
 import java.io.IOException;
@@ -151,8 +151,8 @@ public final class Lab implements AutoCloseable {
         return nodes.size();
     }
 
-    public DemoCluster cluster() {
-        return new DemoCluster(nodes.stream().map(LabNode::process).toList());
+    public LocalCluster cluster() {
+        return new LocalCluster(nodes.stream().map(LabNode::process).toList());
     }
 
     /** gRPC addresses of all hosts, in their order. */

@@ -1,6 +1,6 @@
 package io.nexus.cli.system.lab;
 
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,7 +68,7 @@ public final class LabNode {
     }
 
     public String nodeId() {
-        return DemoCluster.status(process).getNodeId();
+        return LocalCluster.status(process).getNodeId();
     }
 
     public void fillDisk() {

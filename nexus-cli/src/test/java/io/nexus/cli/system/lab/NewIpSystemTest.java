@@ -9,7 +9,7 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.SubscriberConfig;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,7 @@ class NewIpSystemTest {
             LabNode first = lab.node(0);
             LabNode second = lab.node(1);
             LabNode moved = lab.node(2);
-            DemoCluster cluster = lab.cluster();
+            LocalCluster cluster = lab.cluster();
             cluster.start();
             cluster.awaitReady(STARTUP, progress -> {});
             for (int i = 0; i < REPLICATED_POOLS.size(); i++) {
@@ -57,7 +57,7 @@ class NewIpSystemTest {
             await("the node has started its Raft groups")
                     .atMost(STARTUP)
                     .ignoreException(CompletionException.class)
-                    .until(() -> DemoCluster.status(moved.process()).getSegmentsList().stream()
+                    .until(() -> LocalCluster.status(moved.process()).getSegmentsList().stream()
                             .anyMatch(segment -> segment.getTerm() > 0));
             long started = System.nanoTime();
             assertThat(cluster.awaitLevel(RECONNECT))

@@ -30,7 +30,7 @@ record BrokenBuild(String name, String module, String source, String right, Stri
     static final BrokenBuild STALE_OWNER = new BrokenBuild(
             "answers as owner without proof",
             "nexus-api",
-            "io/nexus/api/service/read/ConfirmedReader.java",
+            "io/nexus/api/service/read/LinearizableReader.java",
             "? proof.confirm(segment)",
             "? CompletableFuture.completedFuture(true)");
 
@@ -38,7 +38,7 @@ record BrokenBuild(String name, String module, String source, String right, Stri
     static final BrokenBuild FORGETS_REPEATS = new BrokenBuild(
             "does not recognise a repeated release",
             "nexus-statemachine",
-            "io/nexus/statemachine/allocator/Endings.java",
+            "io/nexus/statemachine/allocator/ReleaseHandler.java",
             "RecentRow.Entry known = replays.find(commandId);",
             "RecentRow.Entry known = null;");
 

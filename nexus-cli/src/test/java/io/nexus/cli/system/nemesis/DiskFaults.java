@@ -2,7 +2,7 @@ package io.nexus.cli.system.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.cli.common.CommandFailure;
+import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.system.lab.Ability;
 import io.nexus.cli.system.lab.LabNode;
@@ -59,7 +59,7 @@ final class DiskFaults {
         victim.freeDisk();
         try {
             scene.bringBack(victim);
-        } catch (CommandFailure e) {
+        } catch (CommandException e) {
             if (!running || victim.process().running()) {
                 throw e;
             }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.FreePorts;
 import io.nexus.cli.system.lab.Operator;
@@ -49,7 +49,7 @@ class ElasticSystemTest {
             nodes.add(new NodeProcess(name, dir.resolve(name), basePort + 10 * i, alone, launcher, Map.of()));
         }
         nodes.get(0).start();
-        new DemoCluster(nodes).awaitReady(nodes.get(0), READY);
+        new LocalCluster(nodes).awaitReady(nodes.get(0), READY);
         client = new NexusClient(ClientSettings.of(List.of(nodes.get(0).grpcAddress()), CALL));
     }
 
@@ -85,7 +85,7 @@ class ElasticSystemTest {
                     .as("milliseconds in which a segment gave nothing")
                     .isLessThan(GAP_MILLIS);
         }
-        DemoCluster left = new DemoCluster(List.of(nodes.get(1), nodes.get(2), nodes.get(4)));
+        LocalCluster left = new LocalCluster(List.of(nodes.get(1), nodes.get(2), nodes.get(4)));
         assertThat(left.awaitLevel(READY)).as("the copies are equal").isTrue();
         operator(nodes.get(1)).succeed("verify", "-s", nodes.get(1).grpcAddress());
     }
@@ -114,7 +114,7 @@ class ElasticSystemTest {
     private void awaitSettled(NodeProcess asked, int size, SegmentLoad load) {
         boolean settled = Scene.await(SETTLED, () -> {
             try {
-                return Roster.isSettled(DemoCluster.status(asked), size);
+                return Roster.isSettled(LocalCluster.status(asked), size);
             } catch (CompletionException e) {
                 return false; // busy for a moment
             }

@@ -8,7 +8,7 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.FreePorts;
 import java.nio.file.Path;
@@ -44,11 +44,11 @@ class FailoverSystemTest {
     private final Map<String, Long> failures = new ConcurrentHashMap<>();
     private final Workload.Pauses pauses = new Workload.Pauses();
     private final List<Thread> callers = new ArrayList<>();
-    private DemoCluster cluster;
+    private LocalCluster cluster;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        cluster = new DemoCluster(3, dir, FreePorts.base(), Path.of(System.getProperty("nexus.launcher")), Map.of());
+        cluster = new LocalCluster(3, dir, FreePorts.base(), Path.of(System.getProperty("nexus.launcher")), Map.of());
         cluster.start();
         cluster.awaitReady(READY, text -> {});
         try (NexusClient client = new NexusClient(cluster.servers(), Duration.ofSeconds(20))) {
@@ -154,7 +154,7 @@ class FailoverSystemTest {
         try (NexusClient client = new NexusClient(cluster.servers(), Duration.ofSeconds(20))) {
             String id = client.getPool(POOL).join().getOwner();
             return cluster.nodes().stream()
-                    .filter(node -> DemoCluster.status(node).getNodeId().equals(id))
+                    .filter(node -> LocalCluster.status(node).getNodeId().equals(id))
                     .findFirst()
                     .orElseThrow();
         }

@@ -1,6 +1,6 @@
 package io.nexus.cli.system.nemesis;
 
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -60,7 +60,7 @@ record LogTail(Path file, long end) {
 
     static boolean ready(NodeProcess process) {
         try {
-            return DemoCluster.status(process).getReady();
+            return LocalCluster.status(process).getReady();
         } catch (CompletionException e) {
             return false;
         }

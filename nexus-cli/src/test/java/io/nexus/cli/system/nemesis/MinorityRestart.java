@@ -13,7 +13,7 @@ import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.StatusResponse;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.system.lab.LabNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -222,7 +222,7 @@ final class MinorityRestart {
                 .map(Pool::getSegment)
                 .toList();
         try {
-            StatusResponse status = DemoCluster.status(survivor.process());
+            StatusResponse status = LocalCluster.status(survivor.process());
             return status.getMovesCount() == 0
                     && status.getNodesCount() == scene.lab().size()
                     && status.getSegmentsList().stream()

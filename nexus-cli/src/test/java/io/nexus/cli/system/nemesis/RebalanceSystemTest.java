@@ -8,7 +8,7 @@ import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.FreePorts;
 import io.nexus.cli.system.lab.Operator;
@@ -50,7 +50,7 @@ class RebalanceSystemTest {
     private static final long PAUSE_NANOS = 5_000_000;
 
     private final AtomicBoolean stopped = new AtomicBoolean();
-    private DemoCluster cluster;
+    private LocalCluster cluster;
     private NodeProcess newcomer;
 
     /** What one caller saw who asked for a new address again and again. */
@@ -60,7 +60,7 @@ class RebalanceSystemTest {
     void fourthNode_getsItsShare(@TempDir Path dir) throws Exception {
         Path launcher = Path.of(System.getProperty("nexus.launcher"));
         int basePort = FreePorts.base();
-        cluster = new DemoCluster(3, dir, basePort, launcher, Map.of());
+        cluster = new LocalCluster(3, dir, basePort, launcher, Map.of());
         List<Integer> peers =
                 IntStream.range(0, 4).map(i -> basePort + 10 * i + 2).boxed().toList();
         newcomer = new NodeProcess("n4", dir.resolve("n4"), basePort + 30, peers, launcher, Map.of());
@@ -91,7 +91,7 @@ class RebalanceSystemTest {
                     .isZero();
         }
         assertThat(cluster.awaitLevel(READY)).as("the copies are equal").isTrue();
-        long known = DemoCluster.status(newcomer).getSegmentsList().stream()
+        long known = LocalCluster.status(newcomer).getSegmentsList().stream()
                 .mapToLong(SegmentStatus::getAllocations)
                 .sum();
         assertThat(known).as("allocations that the new node knows").isGreaterThanOrEqualTo(ALLOCATIONS);
@@ -156,7 +156,7 @@ class RebalanceSystemTest {
 
     private static boolean holds(NodeProcess node, Predicate<StatusResponse> condition) {
         try {
-            return condition.test(DemoCluster.status(node));
+            return condition.test(LocalCluster.status(node));
         } catch (CompletionException e) {
             return false; // busy for a moment
         }

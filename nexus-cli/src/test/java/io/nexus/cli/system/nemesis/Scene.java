@@ -2,7 +2,7 @@ package io.nexus.cli.system.nemesis;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.StatusResponse;
-import io.nexus.cli.local.DemoCluster;
+import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
@@ -58,7 +58,7 @@ record Scene(Lab lab, Workload load, String pool, Random random, Consumer<String
 
     private static boolean isInStep(NodeProcess node) {
         try {
-            return DemoCluster.status(node).getSegmentsList().stream()
+            return LocalCluster.status(node).getSegmentsList().stream()
                     .allMatch(copy -> copy.getCondition().equals("live")
                             && copy.getStalenessMs() >= 0
                             && copy.getStalenessMs() < OLD_MILLIS);
@@ -86,7 +86,7 @@ record Scene(Lab lab, Workload load, String pool, Random random, Consumer<String
     /** With more nodes than members it has a seat in some segments and follows the others. */
     static boolean hasItsSeats(LabNode node) {
         try {
-            StatusResponse status = DemoCluster.status(node.process());
+            StatusResponse status = LocalCluster.status(node.process());
             return status.getSegmentsList().stream()
                     .allMatch(s -> s.getCondition().equals("live")
                             && s.getMembersList().contains(status.getNodeId())

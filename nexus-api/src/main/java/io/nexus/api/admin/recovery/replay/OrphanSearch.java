@@ -1,6 +1,6 @@
 package io.nexus.api.admin.recovery.replay;
 
-import io.nexus.api.replication.sink.CopyRows;
+import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Orphan;
@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * what differs.
  */
 public final class OrphanSearch {
-    private final CopyRows theirs;
-    private final CopyRows ours;
+    private final ReplicaRowCursor theirs;
+    private final ReplicaRowCursor ours;
     private final Predicate<AllocationRow> ofHistory;
     private final List<Found> found = new ArrayList<>();
 
     /** An allocation that the other copy does not have, or for less time, or that somebody else has there. */
     public record Found(Orphan orphan, Identity owner) {}
 
-    private OrphanSearch(CopyRows theirs, CopyRows ours, Predicate<AllocationRow> ofHistory) {
+    private OrphanSearch(ReplicaRowCursor theirs, ReplicaRowCursor ours, Predicate<AllocationRow> ofHistory) {
         this.theirs = theirs;
         this.ours = ours;
         this.ofHistory = ofHistory;
@@ -41,7 +41,7 @@ public final class OrphanSearch {
      * @param ours the one that is gone on from
      * @param ofHistory true for a row that our history went through too: if it is not there now, it has ended since
      */
-    public static List<Found> in(CopyRows theirs, CopyRows ours, Predicate<AllocationRow> ofHistory)
+    public static List<Found> in(ReplicaRowCursor theirs, ReplicaRowCursor ours, Predicate<AllocationRow> ofHistory)
             throws IOException, InterruptedException {
         OrphanSearch search = new OrphanSearch(theirs, ours, ofHistory);
         search.run();
@@ -81,7 +81,7 @@ public final class OrphanSearch {
                 && !row.outlasts(known);
     }
 
-    private static @Nullable RowChange allocation(CopyRows rows) throws IOException, InterruptedException {
+    private static @Nullable RowChange allocation(ReplicaRowCursor rows) throws IOException, InterruptedException {
         RowChange row = rows.next();
         while (row != null && !RowKeys.isAllocation(row.key())) {
             row = rows.next();

@@ -1,6 +1,6 @@
 package io.nexus.api.admin.recovery.replay;
 
-import io.nexus.api.admin.recovery.CopyFound;
+import io.nexus.api.admin.recovery.ReplicaReport;
 import io.nexus.crdt.Position;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,12 +28,12 @@ public record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<Str
             .thenComparingLong(tail -> tail.log.lastIndex());
 
     /** The entries of one node's log, from an index to its end. */
-    public record Tail(CopyFound node, LogSummary log, long firstIndex) {}
+    public record Tail(ReplicaReport node, LogSummary log, long firstIndex) {}
 
-    public static TailPlan of(Position rows, List<CopyFound> copies) {
+    public static TailPlan of(Position rows, List<ReplicaReport> copies) {
         List<Tail> candidates = new ArrayList<>();
         List<String> losses = new ArrayList<>();
-        for (CopyFound copy : copies) {
+        for (ReplicaReport copy : copies) {
             List<LogSummary> logs = copy.logs();
             if (logs == null) {
                 addUnreadLoss(copy, rows, losses);
@@ -61,13 +61,13 @@ public record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<Str
     }
 
     /** Two recoveries that did not know of each other can have used one incarnation number. */
-    private static boolean isOfAnotherHistory(CopyFound copy, Position rows) {
+    private static boolean isOfAnotherHistory(ReplicaReport copy, Position rows) {
         Position own = copy.position();
         return own != null && own.incarnation() == rows.incarnation() && own.nonce() != rows.nonce();
     }
 
     private static void classify(
-            CopyFound copy, LogSummary log, Position rows, List<Tail> candidates, List<String> losses) {
+            ReplicaReport copy, LogSummary log, Position rows, List<Tail> candidates, List<String> losses) {
         if (log.continues(rows)) {
             candidates.add(new Tail(copy, log, log.indexAfter(rows)));
             if (log.incarnation() == copy.hosted() && log.lastIndex() < copy.logEnd()) {
@@ -82,7 +82,7 @@ public record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<Str
         }
     }
 
-    private static void addUnreadLoss(CopyFound copy, Position rows, List<String> losses) {
+    private static void addUnreadLoss(ReplicaReport copy, Position rows, List<String> losses) {
         Position own = Objects.requireNonNullElse(copy.position(), Position.start(rows.stream(), 1, 0));
         long applied = own.incarnation() < copy.hosted() ? -1 : own.index();
         if (copy.reachable() && copy.logEnd() > applied) {

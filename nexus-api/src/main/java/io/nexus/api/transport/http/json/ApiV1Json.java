@@ -3,9 +3,9 @@ package io.nexus.api.transport.http.json;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.directory.PoolForecast;
-import io.nexus.api.service.pool.LeavingLeases;
+import io.nexus.api.service.pool.ShrinkLeaseTracker;
 import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
@@ -48,13 +48,13 @@ public final class ApiV1Json {
     private ApiV1Json() {}
 
     /** @param owner of a pool: the node that decides about the allocation, null while it is unknown */
-    public static ObjectNode allocation(Holding holding, Function<PoolEntry, @Nullable String> owner) {
+    public static ObjectNode allocation(AllocationView holding, Function<PoolEntry, @Nullable String> owner) {
         ObjectNode json = allocation(holding);
         String node = holding.pool() == null ? null : owner.apply(holding.pool());
         return node == null ? json : json.put("node_id", node);
     }
 
-    public static ObjectNode allocation(Holding holding) {
+    public static ObjectNode allocation(AllocationView holding) {
         Allocation allocation = holding.allocation();
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
@@ -108,7 +108,7 @@ public final class ApiV1Json {
         return json;
     }
 
-    public static ObjectNode allocations(List<Holding> holdings, Function<PoolEntry, @Nullable String> owner) {
+    public static ObjectNode allocations(List<AllocationView> holdings, Function<PoolEntry, @Nullable String> owner) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ArrayNode list = json.putArray("allocations");
         holdings.forEach(holding -> list.add(allocation(holding, owner)));
@@ -145,10 +145,10 @@ public final class ApiV1Json {
             json.put("range", range.staying().firstToLast());
         }
         long last = view.lastEndMillis();
-        if (last == LeavingLeases.NEVER) {
+        if (last == ShrinkLeaseTracker.NEVER) {
             return json.put("permanent", true);
         }
-        return last == LeavingLeases.UNKNOWN ? json : json.put("last_ends_at", time(last));
+        return last == ShrinkLeaseTracker.UNKNOWN ? json : json.put("last_ends_at", time(last));
     }
 
     private static ObjectNode forecast(PoolForecast forecast) {

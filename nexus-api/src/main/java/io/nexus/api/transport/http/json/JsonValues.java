@@ -1,14 +1,14 @@
 package io.nexus.api.transport.http.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.watch.keyspace.Values;
 import io.nexus.statemachine.model.PoolEntry;
 
 /** Values of the key space in the dialect of /api/v1. */
 public final class JsonValues implements Values {
     @Override
-    public JsonNode allocation(Holding holding) {
+    public JsonNode allocation(AllocationView holding) {
         return ApiV1Json.allocation(holding);
     }
 

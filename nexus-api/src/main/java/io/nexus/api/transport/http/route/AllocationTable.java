@@ -2,7 +2,7 @@ package io.nexus.api.transport.http.route;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.CsvLine;
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.statemachine.model.Allocation;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -21,7 +21,7 @@ final class AllocationTable {
 
     private AllocationTable() {}
 
-    static String line(Holding holding) {
+    static String line(AllocationView holding) {
         Allocation allocation = holding.allocation();
         return line(List.of(
                 allocation.poolId(),

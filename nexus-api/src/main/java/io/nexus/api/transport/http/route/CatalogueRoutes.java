@@ -9,8 +9,8 @@ import io.nexus.api.mapping.CatalogueMapper;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.pool.CatalogueServices;
-import io.nexus.api.service.pool.GroupService;
-import io.nexus.api.service.pool.GroupService.GroupView;
+import io.nexus.api.service.pool.PoolGroupService;
+import io.nexus.api.service.pool.PoolGroupService.GroupView;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.statemachine.model.IspEntry;
@@ -30,7 +30,7 @@ public final class CatalogueRoutes {
 
     private static final Set<String> ISP_SHOWN = Set.of("id", "revision", "as_of");
 
-    private final GroupService groups;
+    private final PoolGroupService groups;
     private final IspService isps;
 
     public CatalogueRoutes(CatalogueServices services) {
@@ -111,7 +111,7 @@ public final class CatalogueRoutes {
         });
     }
 
-    private static void written(Exchange exchange, int status, GroupService.Written written) {
+    private static void written(Exchange exchange, int status, PoolGroupService.Written written) {
         exchange.token(written.token());
         tag(exchange, written.group());
         exchange.json(status, CatalogueJson.group(written.group()));

@@ -8,7 +8,7 @@ import io.nexus.api.mapping.HistoryMapper;
 import io.nexus.api.mapping.HistoryTable;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.allocation.OutlookService;
+import io.nexus.api.service.allocation.DryRunService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.WhoHadResponse;
 import java.time.Instant;
@@ -24,9 +24,9 @@ public final class HistoryRoutes {
     private static final Map<String, String> SPELLING = Map.of("from_ms", "from", "to_ms", "to");
 
     private final LookupService lookups;
-    private final OutlookService outlooks;
+    private final DryRunService outlooks;
 
-    public HistoryRoutes(LookupService lookups, OutlookService outlooks) {
+    public HistoryRoutes(LookupService lookups, DryRunService outlooks) {
         this.lookups = lookups;
         this.outlooks = outlooks;
     }

@@ -3,8 +3,8 @@ package io.nexus.api.transport.http.route;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.service.Holding;
-import io.nexus.api.service.LastMade;
+import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.LastValueCache;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.Found;
@@ -39,7 +39,7 @@ public final class LookupShortcut extends Handler.Wrapper {
     private static final Freshness ANY = new Freshness("", 0, false);
 
     /** Lookups within a millisecond share theirs. */
-    private final LastMade<List<AsOf>, String> positions = new LastMade<>(AsOf::position);
+    private final LastValueCache<List<AsOf>, String> positions = new LastValueCache<>(AsOf::position);
 
     private final LookupService lookups;
     private final PoolService pools;
@@ -92,7 +92,7 @@ public final class LookupShortcut extends Handler.Wrapper {
     }
 
     private void write(Found found, Response response, Callback callback) {
-        Holding newest = found.holdings().get(0);
+        AllocationView newest = found.holdings().get(0);
         long staleness = found.stalenessMillis();
         String position = positions.of(found.asOf());
         ObjectNode body = ApiV1Json.allocation(newest, pools::owner).setAll(ApiV1Json.asOf(staleness, position));

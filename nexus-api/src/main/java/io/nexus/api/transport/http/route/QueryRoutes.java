@@ -8,8 +8,8 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.mapping.QueryMapper;
-import io.nexus.api.service.Holding;
-import io.nexus.api.service.allocation.GatewayService;
+import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.query.AllocationFilter;
 import io.nexus.api.service.query.AllocationStream;
@@ -41,10 +41,10 @@ public final class QueryRoutes {
     private static final Map<String, String> SPELLING = Map.of("expiring_within_seconds", "within");
 
     private final Queries queries;
-    private final GatewayService gateways;
+    private final BngReleaseService gateways;
     private final PoolService pools;
 
-    public QueryRoutes(Queries queries, GatewayService gateways, PoolService pools) {
+    public QueryRoutes(Queries queries, BngReleaseService gateways, PoolService pools) {
         this.queries = queries;
         this.gateways = gateways;
         this.pools = pools;
@@ -151,12 +151,12 @@ public final class QueryRoutes {
         }
     }
 
-    private static void send(AllocationStream stream, OutputStream out, Function<Holding, String> text)
+    private static void send(AllocationStream stream, OutputStream out, Function<AllocationView, String> text)
             throws IOException {
         String next;
         do {
             Listing page = stream.next().join();
-            for (Holding holding : page.holdings()) {
+            for (AllocationView holding : page.holdings()) {
                 write(out, text.apply(holding));
             }
             out.flush();
@@ -164,7 +164,7 @@ public final class QueryRoutes {
         } while (!next.isEmpty());
     }
 
-    private String line(Holding holding) {
+    private String line(AllocationView holding) {
         return ApiV1Json.allocation(holding, pools::owner).toString() + '\n';
     }
 

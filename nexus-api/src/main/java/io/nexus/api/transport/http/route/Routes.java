@@ -24,7 +24,7 @@ public final class Routes {
      *
      * @param executor renders answers that come later: the threads that complete them must not wait for a slow reader
      */
-    public record Terms(Duration timeout, Executor executor, Bodies bodies) {}
+    public record Terms(Duration timeout, Executor executor, BodyReader bodies) {}
 
     public Routes(RoutesConfig routes, Terms terms) {
         this(routes, terms, Map.of());

@@ -1,6 +1,6 @@
 package io.nexus.api.transport.radius.packet;
 
-import io.nexus.api.service.RequestRules;
+import io.nexus.api.service.RequestValidator;
 import io.nexus.crdt.Digest;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
@@ -15,7 +15,7 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
 
     /** Throws a {@code ProblemException} for an invalid {@code gateway_id} parameter. */
     public static PacketIdentity of(RadiusPacket packet) {
-        Attachment attachment = RequestRules.attachment(packet.gateway(), packet.circuit());
+        Attachment attachment = RequestValidator.attachment(packet.gateway(), packet.circuit());
         String mac = packet.mac();
         AccessLine line = new AccessLine(
                 mac.isEmpty() ? 0 : HexFormat.fromHexDigitsToLong(mac.replace(":", "")),

@@ -1,6 +1,6 @@
 package io.nexus.api.transport.radius.packet;
 
-import io.nexus.api.service.Holding;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.transport.radius.LeaseSource;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.IspSpec;
@@ -25,7 +25,7 @@ public final class RadiusReply {
     private RadiusReply() {}
 
     /** A lease of the login, and where it came from. */
-    public record Given(Holding holding, LeaseSource source) {}
+    public record Given(AllocationView holding, LeaseSource source) {}
 
     /**
      * Values by attribute name. The ISP's own attributes override the others, except that its Class is sent beside ours.

@@ -3,7 +3,7 @@ package io.nexus.api.transport.radius.simulation;
 import io.nexus.api.error.Problem;
 import io.nexus.api.local.LocalRouter;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.Decided;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
@@ -27,15 +27,15 @@ final class FaultyRouter implements CommandRouter {
     }
 
     @Override
-    public CompletableFuture<Decided> submit(int segment, long commandId, Command command, long deadlineNanos) {
-        CompletableFuture<Decided> answer = new CompletableFuture<>();
-        Supplier<Decided> apply =
+    public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos) {
+        CompletableFuture<CommandResult> answer = new CompletableFuture<>();
+        Supplier<CommandResult> apply =
                 () -> leaders.submit(segment, commandId, command, deadlineNanos).join();
         Runnable applyOnly = () -> {
-            Decided unused = apply.get();
+            CommandResult unused = apply.get();
         };
         Runnable applyAndAnswer = () -> {
-            Decided decided = apply.get();
+            CommandResult decided = apply.get();
             loop.after(latency(), () -> answer.complete(decided));
         };
         Packet packet = loop.cause();
@@ -63,7 +63,7 @@ final class FaultyRouter implements CommandRouter {
         return loop.between(1, loop.chance(run.faults().commandFailure()) ? Faults.COMMAND_DELAY_MILLIS_MAX : 10);
     }
 
-    private void fail(CompletableFuture<Decided> answer, Reason reason) {
+    private void fail(CompletableFuture<CommandResult> answer, Reason reason) {
         loop.after(
                 latency(),
                 () -> answer.completeExceptionally(

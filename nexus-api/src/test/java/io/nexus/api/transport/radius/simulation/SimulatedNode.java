@@ -8,22 +8,22 @@ import io.nexus.api.local.ScanningLookups;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.GroupView;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.allocation.GatewayService;
-import io.nexus.api.service.directory.GroupFinder;
+import io.nexus.api.service.allocation.BngReleaseService;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.StorePoolDirectory;
-import io.nexus.api.service.lookup.GroupReader;
+import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.pool.CatalogueServices;
-import io.nexus.api.service.pool.GroupService;
+import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.IspService;
-import io.nexus.api.service.pool.LonePools;
+import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.PoolService;
-import io.nexus.api.service.read.CopyAges;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
@@ -41,7 +41,7 @@ final class SimulatedNode {
     final LookupService lookups;
     final PoolService pools;
     final CatalogueServices catalogue;
-    final GatewayService gateways;
+    final BngReleaseService gateways;
     final RecordService records;
 
     private final Run run;
@@ -61,17 +61,17 @@ final class SimulatedNode {
         SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
         CommandIds ids = new CommandIds();
         PoolFinder finder = new PoolFinder(directory, router, ids, nanoClock);
-        GroupFinder groups = new GroupFinder(directory.further(), finder, router, ids, nanoClock);
-        CopyAges ages = new CopyAges(replica, view, new RemoteLeaders(), lagging);
+        PoolGroupFinder groups = new PoolGroupFinder(directory.further(), finder, router, ids, nanoClock);
+        ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
         allocations = new AllocationService(new AllocationService.Ports(
-                finder, groups, new GroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
+                finder, groups, new PoolGroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
         lookups = new LookupService(lagging, groups, directory, LocalCluster.NODE);
-        pools = new PoolService(directory, finder, router, ids, ages, new LonePools(view, 3), lagging);
+        pools = new PoolService(directory, finder, router, ids, ages, new SingleReplicaPools(view, 3), lagging);
         catalogue = new CatalogueServices(
-                new GroupService(directory.further(), directory, ages, groups, router, ids),
+                new PoolGroupService(directory.further(), directory, ages, groups, router, ids),
                 new IspService(directory.further(), ages, router, ids),
                 ages);
-        gateways = new GatewayService(directory, groups, finder, router, ids);
+        gateways = new BngReleaseService(directory, groups, finder, router, ids);
     }
 
     boolean isBehind() {
@@ -89,7 +89,7 @@ final class SimulatedNode {
         });
     }
 
-    private static final class RemoteLeaders implements GroupView {
+    private static final class RemoteLeaders implements RaftGroupView {
         @Override
         public GroupState group(int segment) {
             return new GroupState(

@@ -1,0 +1,114 @@
+package io.nexus.api.admin.audit;
+
+import io.nexus.api.v1.CopyComparison;
+import io.nexus.api.v1.CopyDigest;
+import io.nexus.api.v1.CopyPosition;
+import io.nexus.api.v1.CopyState;
+import io.nexus.api.v1.DigestsRequest;
+import io.nexus.api.v1.DigestsResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+/**
+ * Compares the nodes' copies of each segment at one position, while writes go on: the furthest position that all of them
+ * have is in the recent past of each. For one thread, which blocks while it asks.
+ */
+final class ReplicaComparisons {
+    private static final int ATTEMPTS = 5;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final Map<String, Function<DigestsRequest, DigestsResponse>> nodes;
+    private final Collection<Integer> segments;
+    private final List<CopyComparison> compared = new ArrayList<>();
+    private final Map<Integer, CopyComparison> open = new TreeMap<>();
+
+    /** @param nodes how each node is asked, by its id; a failure is passed on */
+    ReplicaComparisons(Map<String, Function<DigestsRequest, DigestsResponse>> nodes, Collection<Integer> segments) {
+        this.nodes = nodes;
+        this.segments = segments;
+        segments.forEach(segment -> open.put(segment, CopyComparison.getDefaultInstance()));
+    }
+
+    /** In order of the segments. */
+    List<CopyComparison> compared() {
+        compared.sort((a, b) -> Integer.compare(a.getSegment(), b.getSegment()));
+        return compared;
+    }
+
+    /** Segments of which no common position was found, with what was heard last. */
+    Map<Integer, CopyComparison> open() {
+        return open;
+    }
+
+    void run() {
+        for (int attempt = 0; attempt < ATTEMPTS && !open.isEmpty(); attempt++) {
+            if (attempt > 0) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+            attempt();
+        }
+    }
+
+    private void attempt() {
+        Map<Integer, CopyPosition> common = new TreeMap<>();
+        nodes.forEach((node, ask) -> ask.apply(DigestsRequest.getDefaultInstance()).getCopiesList().stream()
+                .filter(copy -> open.containsKey(copy.getSegment()))
+                .forEach(copy -> common.merge(copy.getSegment(), position(copy), ReplicaComparisons::earlier)));
+        if (common.isEmpty()) {
+            return;
+        }
+        DigestsRequest question =
+                DigestsRequest.newBuilder().addAllPositions(common.values()).build();
+        Map<Integer, CopyComparison.Builder> answers = new TreeMap<>();
+        nodes.forEach((node, ask) -> {
+            for (CopyState copy : ask.apply(question).getCopiesList()) {
+                answers.computeIfAbsent(
+                                copy.getSegment(), segment -> comparison(Objects.requireNonNull(common.get(segment))))
+                        .addCopies(copy.getCopy());
+            }
+        });
+        answers.forEach((segment, answer) -> {
+            if (answer.getCopiesList().stream()
+                    .noneMatch(copy -> copy.getDigest().isEmpty())) {
+                long different = answer.getCopiesList().stream()
+                        .map(CopyDigest::getDigest)
+                        .distinct()
+                        .count();
+                compared.add(answer.setEqual(different <= 1).build());
+                open.remove(segment);
+            } else {
+                open.put(segment, answer.build());
+            }
+        });
+    }
+
+    private static CopyComparison.Builder comparison(CopyPosition at) {
+        return CopyComparison.newBuilder()
+                .setSegment(at.getSegment())
+                .setIncarnation(at.getIncarnation())
+                .setSeq(at.getSeq());
+    }
+
+    private static CopyPosition position(CopyState copy) {
+        return CopyPosition.newBuilder()
+                .setSegment(copy.getSegment())
+                .setIncarnation(copy.getCopy().getIncarnation())
+                .setSeq(copy.getCopy().getSeq())
+                .build();
+    }
+
+    /** Of two incarnations the later one: a copy of the one before will follow. */
+    private static CopyPosition earlier(CopyPosition a, CopyPosition b) {
+        if (a.getIncarnation() != b.getIncarnation()) {
+            return a.getIncarnation() > b.getIncarnation() ? a : b;
+        }
+        return a.getSeq() <= b.getSeq() ? a : b;
+    }
+}

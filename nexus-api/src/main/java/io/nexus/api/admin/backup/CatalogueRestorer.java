@@ -1,0 +1,142 @@
+package io.nexus.api.admin.backup;
+
+import io.nexus.api.admin.backup.PoolRestorer.Conflict;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.StatusTable;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.allocation.PoolGroupAccess;
+import io.nexus.api.service.allocation.PoolGroupAccess.Found;
+import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.RestoreCommand.RestoreGroup;
+import io.nexus.statemachine.command.RestoreCommand.RestoreIsp;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.IspEntry;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings pool groups, ISP configurations and claims of seats back from a backup, once the pools are there. What is there
+ * already stays, and is named if it is another. Thread-safe, never blocks.
+ */
+public final class CatalogueRestorer {
+
+    private final CatalogueCalls catalogue;
+    private final PoolGroupAccess groups;
+
+    /** @param reader is not asked for what a claim says */
+    public CatalogueRestorer(
+            PoolGroupFinder groupFinder, PoolFinder finder, CommandRouter router, CommandIds ids, PoolGroupReader reader) {
+        this.catalogue = new CatalogueCalls(router, ids);
+        this.groups = new PoolGroupAccess(groupFinder, finder, new PoolCommands(finder, router, ids), router, ids, reader);
+    }
+
+    /** Answers what was not entered. */
+    public CompletableFuture<List<Conflict>> groupsAndIsps(
+            List<GroupEntry> backedGroups, List<IspEntry> backedIsps, long deadlineNanos) {
+        return groupsAndIsps(backedGroups, backedIsps, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<List<Conflict>> groupsAndIsps(
+            List<GroupEntry> backedGroups, List<IspEntry> backedIsps, Idempotency idempotency, long deadlineNanos) {
+        List<Conflict> conflicts = new ArrayList<>();
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (GroupEntry group : backedGroups) {
+            all = all.thenCompose(before ->
+                    enter("group " + group.id(), new RestoreGroup(group), idempotency, conflicts, deadlineNanos));
+        }
+        for (IspEntry isp : backedIsps) {
+            all = all.thenCompose(before ->
+                    enter("isp " + isp.spec().id(), new RestoreIsp(isp), idempotency, conflicts, deadlineNanos));
+        }
+        return all.thenApply(done -> conflicts);
+    }
+
+    private CompletableFuture<Void> enter(
+            String what, Command command, Idempotency idempotency, List<Conflict> conflicts, long deadlineNanos) {
+        return catalogue
+                .call("restore", what, idempotency, deadlineNanos)
+                .submit(command)
+                .thenAccept(decided -> {
+                    if (Outcome.Replayed.unwrap(decided.outcome()) instanceof Outcome.Rejected rejected) {
+                        if (StatusTable.row(rejected.reason()).retryable()
+                                || rejected.reason() == Reason.RETRY_EXPIRED) {
+                            throw PoolCommands.problem(rejected);
+                        }
+                        conflicts.add(new Conflict(what, "", rejected.detail()));
+                    }
+                });
+    }
+
+    /**
+     * Claims the seats that owners had in other segments than the group's home. One that is claimed otherwise stays so.
+     *
+     * @param claims as the home had them
+     */
+    public CompletableFuture<List<Conflict>> claims(String groupId, List<Allocation> claims, long deadlineNanos) {
+        return groups.groups()
+                .ask(groupId, deadlineNanos)
+                .thenCompose(group -> groups.resolve(
+                        group.orElseThrow(() -> Problem.field("claims_of", "there is no group %s", groupId)
+                                .exception()),
+                        deadlineNanos))
+                .thenCompose(found -> claim(found, claims, deadlineNanos));
+    }
+
+    private CompletableFuture<List<Conflict>> claim(Found group, List<Allocation> claims, long deadlineNanos) {
+        List<CompletableFuture<Void>> all = new ArrayList<>();
+        for (Allocation claimed : claims) {
+            Allocation here = here(group, claimed);
+            if (here != null) {
+                all.add(groups.claim(group, here.owner(), null, here, deadlineNanos)
+                        .thenAccept(told -> {}));
+            }
+        }
+        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenApply(done -> List.of());
+    }
+
+    /** The claimed holding in terms of its pool as it is here; null: it needs no claim, or its pool has left the group. */
+    private static @Nullable Allocation here(Found group, Allocation claimed) {
+        PoolEntry pool = group.pools().stream()
+                .filter(each -> each.spec().id().equals(claimed.poolId()))
+                .findFirst()
+                .orElse(null);
+        OptionalLong unit = pool == null || group.isHome(pool)
+                ? OptionalLong.empty()
+                : AddressPlan.of(pool.spec()).unit(claimed.prefix());
+        return pool == null || unit.isEmpty()
+                ? null
+                : new Allocation(
+                        pool.spec().id(),
+                        pool.spec().space(),
+                        pool.instance(),
+                        unit.getAsLong(),
+                        claimed.prefix(),
+                        claimed.owner(),
+                        claimed.mac(),
+                        claimed.type(),
+                        claimed.allocatedAtMillis(),
+                        claimed.renewedAtMillis(),
+                        claimed.expiresAtMillis(),
+                        claimed.causalLength(),
+                        1,
+                        0,
+                        claimed.commandId(),
+                        claimed.stage(),
+                        claimed.attachment());
+    }
+}

@@ -1,0 +1,125 @@
+package io.nexus.api.admin.recovery;
+
+import com.google.protobuf.ByteString;
+import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.api.cluster.TopologyTracker;
+import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.RaftGroupView.Condition;
+import io.nexus.api.raft.group.RecoveryGroupAccess;
+import io.nexus.api.v1.InspectReply;
+import io.nexus.api.v1.InspectRequest;
+import io.nexus.api.v1.InspectedCopy;
+import io.nexus.api.v1.KeptFindings;
+import io.nexus.crdt.Position;
+import io.nexus.crdt.PositionCodec;
+import io.nexus.statemachine.catalogue.CatalogueKeys;
+import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.codec.PoolEntryCodec;
+import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.rows.PoolRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.Rows;
+import io.nexus.statemachine.storage.SegmentStore;
+import java.util.function.IntPredicate;
+
+/** Looks what this node has of the segments. Thread-safe; blocks on disk. */
+final class LocalReplicaInspector {
+    private final String selfId;
+    private final TopologyTracker layout;
+    private final NodeStore store;
+    private final RaftGroupView groups;
+    private final RecoveryGroupAccess logs;
+    private final IntPredicate intact;
+    private final PeerReports reports;
+    private final RecoveryFiles files;
+
+    LocalReplicaInspector(RecoveryContext ports) {
+        this.selfId = ports.selfId();
+        this.layout = ports.layout();
+        this.store = ports.store();
+        this.groups = ports.groups();
+        this.logs = ports.logs();
+        this.intact = ports.intact();
+        this.reports = ports.reports();
+        this.files = ports.files();
+    }
+
+    InspectReply look(InspectRequest request) {
+        Incarnation agreed = files.meta();
+        InspectReply.Builder reply =
+                InspectReply.newBuilder().setNodeId(selfId).setAgreedMeta(agreed == null ? 0 : agreed.number());
+        request.getSegmentsList().stream()
+                .filter(layout.current()::has)
+                .forEach(segment -> reply.addCopies(copy(segment)));
+        if (request.getPools()) {
+            pools(reply);
+        }
+        return reply.build();
+    }
+
+    private InspectedCopy copy(int segment) {
+        SegmentStore rows = store.segment(segment);
+        Position position = rows.position();
+        RaftGroupView.GroupState group = groups.group(segment);
+        // One that waits to be taken in decides nothing, nor does one that stopped because its rows contradict each
+        // other.
+        boolean counts = group.members().contains(selfId) && group.condition() != Condition.STOPPED;
+        InspectedCopy.Builder copy = InspectedCopy.newBuilder()
+                .setSegment(segment)
+                .setIntact(intact.test(segment))
+                .setHosted(counts ? logs.incarnation(segment) : 0)
+                .setReady(group.leaderReady())
+                .setLogEnd(logs.logEnd(segment));
+        PendingOrphanStore.kept(files, segment)
+                .forEach(kept -> copy.addFindings(KeptFindings.newBuilder()
+                        .setIncarnation(kept.incarnation())
+                        .setNonce(kept.nonce())));
+        if (position != null) {
+            copy.setPosition(ByteString.copyFrom(PositionCodec.encode(position)))
+                    .setHeard(heard(segment, position.incarnation()))
+                    .setUnsettled(PendingOrphanStore.is(store, segment));
+            byte[] branches = rows.get(RowKeys.branches());
+            copy.setBranches(branches == null ? ByteString.EMPTY : ByteString.copyFrom(branches));
+        }
+        return copy.build();
+    }
+
+    private long heard(int segment, int incarnation) {
+        return reports.reports().stream()
+                .map(report -> report.copies().get(segment))
+                .filter(copy -> copy != null && copy.incarnation() == incarnation)
+                .mapToLong(PeerReport.Copy::seq)
+                .max()
+                .orElse(0);
+    }
+
+    /** Of the segments, because a catalogue that is lost is what the answer is for. */
+    private void pools(InspectReply.Builder reply) {
+        reply.setInstances(unheardOf(store.segment(0)));
+        for (int segment = 1; segment < layout.current().groupCount(); segment++) {
+            addPools(store.segment(segment), reply);
+        }
+    }
+
+    /** Adds the pools that one copy of a segment knows. */
+    static void addPools(Rows segment, InspectReply.Builder reply) {
+        segment.scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
+            reply.setInstances(Math.max(reply.getInstances(), RowKeys.instance(key) + 1));
+            PoolRow row = PoolRow.decode(value.clone());
+            if (row.sealed()) {
+                reply.addSealed(RowKeys.instance(key));
+            } else {
+                reply.addPools(ByteString.copyFrom(PoolEntryCodec.encode(row.entry())));
+            }
+        });
+    }
+
+    /** The first number of a pool that this copy of the catalogue has not heard of yet. */
+    static int unheardOf(SegmentStore catalogue) {
+        byte[] counter = catalogue.get(CatalogueKeys.nextInstance());
+        return counter == null ? 1 : (int) new ByteReader(counter).u32();
+    }
+}

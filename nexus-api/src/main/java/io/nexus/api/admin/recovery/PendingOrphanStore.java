@@ -1,0 +1,183 @@
+package io.nexus.api.admin.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import io.nexus.api.admin.recovery.replay.Directories;
+import io.nexus.api.admin.recovery.replay.OrphanSearch;
+import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.api.v1.FoundPage;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.catalogue.CatalogueKeys;
+import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.Orphan;
+import io.nexus.statemachine.rows.RecoveryRow;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.NodeStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a recovery found on other copies, kept on the disks of all nodes until it is settled, so that any of them can go on
+ * with it: the copies themselves are put right as soon as the new group begins. In pages that fit a message. Blocks on
+ * disk; a disk that fails throws {@link UncheckedIOException}.
+ */
+final class PendingOrphanStore {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int LINES_IN_PAGE = 2_000;
+    private static final Pattern PAGE = Pattern.compile("-found(?:-(\\d+)-of-(\\d+))?\\.jsonl$");
+
+    private static final Pattern NAME =
+            Pattern.compile("segment-(\\d+)-incarnation-(\\d+)-(\\p{XDigit}{16})-found.*\\.jsonl");
+
+    private PendingOrphanStore() {}
+
+    /** True if the segment was rebuilt, as far as this node knows, and waits for what others held. */
+    static boolean is(NodeStore store, int segment) {
+        if (segment == 0) {
+            return store.segment(0).get(CatalogueKeys.unsettled()) != null;
+        }
+        return !RecoveryRow.isSettled(store.segment(segment));
+    }
+
+    /**
+     * What a recovery made of a segment. The number alone does not tell: an attempt that failed before it was decided on
+     * left what it had found, and the next one had the same number.
+     */
+    record Rebuilt(int segment, int incarnation, long nonce) {
+        static Rebuilt as(Incarnation incarnation) {
+            return new Rebuilt(incarnation.segment(), incarnation.number(), incarnation.nonce());
+        }
+
+        static Rebuilt at(Position position) {
+            return new Rebuilt(position.stream(), position.incarnation(), position.nonce());
+        }
+
+        private String fileName() {
+            return "segment-" + segment + "-incarnation-" + incarnation + "-"
+                    + HexFormat.of().toHexDigits(nonce) + "-found";
+        }
+    }
+
+    /* --------------- pages --------------- */
+
+    /** At least one. */
+    static List<FoundPage> pages(Incarnation incarnation, Map<OrphanSearch.Found, ReplicaReport> orphans) {
+        List<String> lines = new ArrayList<>();
+        orphans.forEach((found, at) -> lines.add(line(found, at.name())));
+        int count = Math.max(1, (lines.size() + LINES_IN_PAGE - 1) / LINES_IN_PAGE);
+        List<FoundPage> pages = new ArrayList<>();
+        for (int page = 1; page <= count; page++) {
+            int from = (page - 1) * LINES_IN_PAGE;
+            String text = String.join("", lines.subList(from, Math.min(lines.size(), from + LINES_IN_PAGE)));
+            pages.add(FoundPage.newBuilder()
+                    .setSegment(incarnation.segment())
+                    .setIncarnation(incarnation.number())
+                    .setNonce(incarnation.nonce())
+                    .setPage(page)
+                    .setPages(count)
+                    .setLines(ByteString.copyFromUtf8(text))
+                    .build());
+        }
+        return pages;
+    }
+
+    /** With its end. */
+    static String line(OrphanSearch.Found found, String foundOn) {
+        return JSON.createObjectNode()
+                        .put("instance", found.orphan().instance())
+                        .put("unit", found.orphan().unit())
+                        .put("subscriber_id", found.owner().subscriber())
+                        .put("found_on", foundOn)
+                        .put("row", found.orphan().row())
+                + "\n";
+    }
+
+    /** What {@link #line} made. */
+    static Map<OrphanSearch.Found, ReplicaReport> read(String lines) throws IOException {
+        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
+        for (String line : lines.lines().toList()) {
+            JsonNode found = JSON.readTree(line);
+            byte[] row = found.get("row").binaryValue();
+            Orphan orphan =
+                    new Orphan(found.get("instance").asInt(), found.get("unit").asLong(), row);
+            orphans.put(
+                    new OrphanSearch.Found(orphan, UnitRow.decode(row).owner()),
+                    ReplicaReport.gone("", found.get("found_on").asText()));
+        }
+        return orphans;
+    }
+
+    /** Durable on return. */
+    static void keep(RecoveryFiles files, FoundPage page) {
+        String name = new Rebuilt(page.getSegment(), page.getIncarnation(), page.getNonce()).fileName()
+                + (page.getPages() == 1 ? "" : "-" + page.getPage() + "-of-" + page.getPages()) + ".jsonl";
+        files.write(name, page.getLines().toByteArray());
+    }
+
+    /** The recoveries of a segment of which this node has pages. */
+    static List<Rebuilt> kept(RecoveryFiles files, int segment) {
+        try {
+            return Directories.list(files.directory()).stream()
+                    .map(file -> NAME.matcher(file.getFileName().toString()))
+                    .filter(name -> name.matches() && Integer.parseInt(name.group(1)) == segment)
+                    .map(name -> new Rebuilt(
+                            segment, Integer.parseInt(name.group(2)), HexFormat.fromHexDigitsToLong(name.group(3))))
+                    .distinct()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + files.directory(), e);
+        }
+    }
+
+    /** One page as it is kept here; with 0 pages if it is not. */
+    static FoundPage page(RecoveryFiles files, Rebuilt rebuilt, int page) {
+        FoundPage.Builder found = FoundPage.newBuilder()
+                .setSegment(rebuilt.segment)
+                .setIncarnation(rebuilt.incarnation)
+                .setNonce(rebuilt.nonce)
+                .setPage(page);
+        String prefix = rebuilt.fileName();
+        try (Stream<Path> kept = Files.exists(files.directory()) ? Files.list(files.directory()) : Stream.empty()) {
+            for (Path file : kept.toList()) {
+                String name = file.getFileName().toString();
+                Matcher matcher = PAGE.matcher(name);
+                boolean isAny = name.startsWith(prefix) && matcher.find();
+                if (isAny && (matcher.group(1) == null ? 1 : Integer.parseInt(matcher.group(1))) == page) {
+                    return found.setPages(matcher.group(2) == null ? 1 : Integer.parseInt(matcher.group(2)))
+                            .setLines(ByteString.copyFrom(Files.readAllBytes(file)))
+                            .build();
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + files.directory(), e);
+        }
+        return found.build();
+    }
+
+    /** What was kept for this incarnation on this node; null if that is not everything. */
+    static @Nullable Map<OrphanSearch.Found, ReplicaReport> found(RecoveryFiles files, Rebuilt rebuilt) throws IOException {
+        Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
+        FoundPage first = page(files, rebuilt, 1);
+        for (int number = 1; number <= Math.max(1, first.getPages()); number++) {
+            FoundPage page = number == 1 ? first : page(files, rebuilt, number);
+            if (page.getPages() != first.getPages() || page.getPages() == 0) {
+                return null;
+            }
+            orphans.putAll(read(page.getLines().toString(StandardCharsets.UTF_8)));
+        }
+        return orphans;
+    }
+}

@@ -1,0 +1,44 @@
+package io.nexus.api.admin.recovery;
+
+import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.api.cluster.TopologyTracker;
+import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.peer.Peers;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.RaftGroupControl;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.group.RecoveryGroupAccess;
+import io.nexus.api.replication.FeedListener;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.storage.NodeStore;
+import java.nio.file.Path;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+
+/**
+ * What the rebuilding of segments needs of its node.
+ *
+ * @param control lets the feed go before a group starts
+ * @param router gets commands decided
+ * @param reports what the others said in heartbeats, also those that are gone by now
+ * @param intact false for a segment whose copy here is suspect or being replaced
+ * @param raftDirectory holds the directories of the Raft groups
+ * @param genesis the position of a segment before its first log entry
+ * @param listener is notified when a staged copy replaces the rows of a segment
+ */
+public record RecoveryContext(
+        String selfId,
+        TopologyTracker layout,
+        Peers peers,
+        NodeStore store,
+        RaftGroupView groups,
+        RecoveryGroupAccess logs,
+        RaftGroupControl control,
+        CommandRouter router,
+        PeerReports reports,
+        IntPredicate intact,
+        Incarnations incarnations,
+        RecoveryFiles files,
+        Path raftDirectory,
+        IntFunction<Position> genesis,
+        FeedListener listener) {}

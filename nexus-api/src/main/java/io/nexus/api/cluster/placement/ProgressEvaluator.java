@@ -1,0 +1,132 @@
+package io.nexus.api.cluster.placement;
+
+import io.nexus.statemachine.command.Command.AdvanceMove;
+import io.nexus.statemachine.command.Command.MarkNode;
+import io.nexus.statemachine.command.Command.RosterCommand;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
+import io.nexus.statemachine.model.SeatMove;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What of that which is under way has come to its end: phases of moves, and nodes on their way in or out. Only what is
+ * seen from outside counts, so that whoever leads the meta group next goes on from there. Pure.
+ */
+final class ProgressEvaluator {
+    /** Entries that a joining node's copy may be behind. */
+    private static final long LEVEL_LAG = 1_000;
+    /** A newcomer that fell silent before it had a vote is not waited for any longer. */
+    private static final long PREPARE_SILENT_MILLIS = 15_000;
+
+    private final TargetPlacement wantedSeats;
+
+    ProgressEvaluator(TargetPlacement wantedSeats) {
+        this.wantedSeats = wantedSeats;
+    }
+
+    /** The command that records the next end; empty if everything is still on its way. */
+    Optional<RosterCommand> next(PlacementSnapshot sight) {
+        Stream<@Nullable RosterCommand> moves = sight.changes().moves().stream().map(move -> advance(sight, move));
+        Stream<@Nullable RosterCommand> nodes =
+                sight.plan().nodes().stream().map(NodeEntry::nodeId).map(node -> mark(sight, node));
+        return Stream.concat(moves, nodes).flatMap(Stream::ofNullable).findFirst();
+    }
+
+    private @Nullable RosterCommand advance(PlacementSnapshot sight, SeatMove move) {
+        boolean isInVain = move.phase() == SeatMove.Phase.PREPARE
+                ? unfit(sight, move)
+                : isUnchanged(sight, move) && (stranded(sight, move) || unwanted(sight, move));
+        if (isInVain) {
+            return new AdvanceMove(move.id(), move.phase(), true);
+        }
+        boolean over = switch (move.phase()) {
+            case PREPARE -> {
+                PlacementSnapshot.NodeSight to = sight.node(move.to());
+                yield to.up() && to.hosted().contains(move.segment());
+            }
+            case SWITCH -> switched(sight, move) || stranded(sight, move);
+            case RETIRE -> retired(sight, move);
+        };
+        return over ? new AdvanceMove(move.id(), move.phase(), false) : null;
+    }
+
+    private static boolean unfit(PlacementSnapshot sight, SeatMove move) {
+        return sight.standing(move.to()) != NodeStanding.ACTIVE
+                || sight.node(move.to()).silentMillis() > PREPARE_SILENT_MILLIS;
+    }
+
+    private static boolean switched(PlacementSnapshot sight, SeatMove move) {
+        Set<String> members = sight.membersOf(move.segment());
+        return members != null
+                && members.equals(Set.copyOf(sight.seats(move.segment())))
+                && (move.shrinks() || sight.serves(move.to(), move.segment()));
+    }
+
+    /** The newcomer is lost: the move ends, so that the seat that the plan gave it can go to another node. */
+    private boolean stranded(PlacementSnapshot sight, SeatMove move) {
+        return !move.shrinks()
+                && (sight.standing(move.to()) == NodeStanding.REMOVED || wantedSeats.silentTooLong(sight, move.to()));
+    }
+
+    /** The newcomer is to have no seat any more, or no group gets to take it in. */
+    private static boolean unwanted(PlacementSnapshot sight, SeatMove move) {
+        return !move.shrinks()
+                && (sight.standing(move.to()) != NodeStanding.ACTIVE
+                        || sight.shutOut().contains(move.to()));
+    }
+
+    /** The group has not taken the newcomer in, and the one that was to go is still a member. */
+    private static boolean isUnchanged(PlacementSnapshot sight, SeatMove move) {
+        Set<String> members = sight.membersOf(move.segment());
+        return members != null
+                && !members.contains(move.to())
+                && (move.from().isEmpty() || members.contains(move.from()));
+    }
+
+    /** A node that does not answer removes its member when it is back. */
+    private static boolean retired(PlacementSnapshot sight, SeatMove move) {
+        PlacementSnapshot.NodeSight from = sight.node(move.from());
+        return !from.up() || !from.hosted().contains(move.segment());
+    }
+
+    /* --------------- nodes --------------- */
+
+    private static @Nullable RosterCommand mark(PlacementSnapshot sight, String node) {
+        NodeStanding standing = sight.standing(node);
+        if (standing == NodeStanding.JOINING && isLevel(sight, node)) {
+            return new MarkNode(node, standing, NodeStanding.ACTIVE);
+        }
+        return standing.departs() && isGone(sight, node) ? new MarkNode(node, standing, null) : null;
+    }
+
+    private static boolean isLevel(PlacementSnapshot sight, String node) {
+        PlacementSnapshot.NodeSight seen = sight.node(node);
+        return seen.up()
+                && sight.segments().allMatch(segment -> {
+                    Long here = seen.copies().get(segment);
+                    long best = sight.nodes().values().stream()
+                            .mapToLong(other -> other.copies().getOrDefault(segment, 0L))
+                            .max()
+                            .orElse(0);
+                    return here != null && best - here <= LEVEL_LAG;
+                });
+    }
+
+    private static boolean isGone(PlacementSnapshot sight, String node) {
+        boolean seated = sight.segments().anyMatch(segment -> {
+            Set<String> members = sight.membersOf(segment);
+            if (members == null) { // a lone segment may be without an owner for long, and that is no seat of this node
+                return !sight.plan().isLone(segment) || sight.seats(segment).contains(node);
+            }
+            return sight.seats(segment).contains(node) || members.contains(node);
+        });
+        boolean moves = sight.changes().moves().stream().anyMatch(move -> move.concerns(node));
+        boolean leftovers = sight.standing(node) == NodeStanding.LEAVING
+                && sight.node(node).up()
+                && !sight.node(node).hosted().isEmpty();
+        return !seated && !moves && !leftovers;
+    }
+}

@@ -1,0 +1,30 @@
+package io.nexus.api.node;
+
+import io.nexus.api.raft.group.StateMachineFactory;
+import io.nexus.api.replication.sink.SegmentPuller;
+import io.nexus.statemachine.allocator.SegmentEngine;
+import io.nexus.statemachine.catalogue.CatalogueEngine;
+import io.nexus.statemachine.codec.BatchCodec;
+import io.nexus.statemachine.engine.Engine;
+import io.nexus.statemachine.ratis.GroupHooks;
+import io.nexus.statemachine.ratis.StoreStateMachine;
+import io.nexus.statemachine.storage.NodeStore;
+import java.util.function.Supplier;
+
+/** What applies the logs of this node's groups: the catalogue for the meta group, an allocator for each segment. */
+record EngineFactory(NodeStore store, String clusterId, Supplier<SegmentPuller> puller) {
+    private static final int META = 0;
+
+    StateMachineFactory.Machine machine(int segment, int incarnation, GroupHooks hooks) {
+        Engine engine = segment == META ? new CatalogueEngine() : new SegmentEngine(segment);
+        return StateMachineFactory.Machine.of(new StoreStateMachine(
+                segment,
+                store,
+                StartupGate.genesis(clusterId, segment),
+                incarnation,
+                engine,
+                hooks,
+                puller.get(),
+                BatchCodec::decode));
+    }
+}

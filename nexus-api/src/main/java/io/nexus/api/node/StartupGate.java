@@ -1,0 +1,295 @@
+package io.nexus.api.node;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.ProblemException;
+import io.nexus.api.peer.Peers;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.TimestampSource;
+import io.nexus.api.replication.ReplicaStates;
+import io.nexus.api.replication.FollowState;
+import io.nexus.api.service.history.UnitReader;
+import io.nexus.api.service.lookup.Lookups;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.ClusterChanges;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the endpoints are built on before this node is in a cluster, and what stands behind it afterwards. A node that
+ * waits for its peers answers "starting" with the reason, instead of refusing connections.
+ */
+final class StartupGate {
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+    /** The ports of a node that is in a cluster. */
+    record Ports(
+            ClusterView cluster,
+            RaftGroupView groups,
+            CommandRouter router,
+            Lookups lookups,
+            ReplicaStates copies,
+            IntPredicate intact,
+            TimestampSource stamps,
+            Peers peers) {}
+
+    private final NodeEntry self;
+    private final ClusterPlan blank;
+    private volatile @Nullable Ports ports;
+
+    StartupGate(NodeEntry self, int segments, int virtualNodes) {
+        this.self = self;
+        List<List<String>> seats = IntStream.rangeClosed(0, segments)
+                .mapToObj(segment -> List.<String>of())
+                .toList();
+        this.blank = new ClusterPlan(0, "", List.of(self), segments, 0, 0, virtualNodes, seats);
+    }
+
+    void open(Ports running) {
+        this.ports = running;
+    }
+
+    boolean isOpen() {
+        return ports != null;
+    }
+
+    private static ProblemException starting() {
+        return Problem.retry(
+                        Reason.NODE_STARTING, RETRY_AFTER, "this node is not in a cluster yet; why, says: nexus status")
+                .exception();
+    }
+
+    /** The time by which leases begin and end. It throws NODE_STARTING while this node cannot tell it. */
+    InstantSource clock() {
+        return () -> {
+            Ports running = ports;
+            if (running == null) {
+                throw starting();
+            }
+            return Instant.ofEpochMilli(running.stamps
+                    .millis()
+                    .orElseThrow(() -> Problem.retry(
+                                    Reason.NODE_STARTING,
+                                    RETRY_AFTER,
+                                    "this node has not compared its clock with the others' yet: try again in a second")
+                            .exception()));
+        };
+    }
+
+    /** The same as well as this node can tell it: for what is written whoever is away. */
+    InstantSource clockAtHand(InstantSource own) {
+        return () -> {
+            Ports running = ports;
+            OptionalLong compared = running == null ? OptionalLong.empty() : running.stamps.millis();
+            return compared.isPresent() ? Instant.ofEpochMilli(compared.getAsLong()) : own.instant();
+        };
+    }
+
+    ClusterView cluster() {
+        return new ClusterView() {
+            @Override
+            public String selfId() {
+                return self.nodeId();
+            }
+
+            @Override
+            public ClusterPlan plan() {
+                Ports running = ports;
+                return running == null ? blank : running.cluster.plan();
+            }
+
+            @Override
+            public ClusterChanges changes() {
+                Ports running = ports;
+                return running == null ? ClusterChanges.NONE : running.cluster.changes();
+            }
+
+            @Override
+            public Liveness liveness(String nodeId) {
+                Ports running = ports;
+                return running == null ? new Liveness(State.UP, 0) : running.cluster.liveness(nodeId);
+            }
+
+            @Override
+            public long stalenessMillis(int segment) {
+                Ports running = ports;
+                return running == null ? -1 : running.cluster.stalenessMillis(segment);
+            }
+        };
+    }
+
+    RaftGroupView groups() {
+        return new RaftGroupView() {
+            @Override
+            public GroupState group(int segment) {
+                Ports running = ports;
+                return running == null
+                        ? new GroupState(segment, false, false, 0, null, List.of(), Condition.UNHOSTED)
+                        : running.groups.group(segment);
+            }
+
+            @Override
+            public @Nullable String owner(int segment) {
+                Ports running = ports;
+                return running == null ? null : running.groups.owner(segment);
+            }
+        };
+    }
+
+    CommandRouter router() {
+        return new CommandRouter() {
+            @Override
+            public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadline) {
+                Ports running = ports;
+                return running == null
+                        ? CompletableFuture.failedFuture(starting())
+                        : running.router.submit(segment, commandId, command, deadline);
+            }
+
+            @Override
+            public int featureLevel() {
+                Ports running = ports;
+                return running == null ? FeatureLevel.BASE : running.router.featureLevel();
+            }
+        };
+    }
+
+    /** Throws NODE_STARTING while this node is in no cluster. */
+    Peers peers() {
+        Ports running = ports;
+        if (running == null) {
+            throw starting();
+        }
+        return running.peers;
+    }
+
+    Lookups lookups() {
+        return new LateLookups();
+    }
+
+    private final class LateLookups implements Lookups {
+        @Override
+        public CompletableFuture<Answer> bySubscriber(
+                String subscriber, @Nullable String poolId, Demand demand, long deadline) {
+            return running(lookups -> lookups.bySubscriber(subscriber, poolId, demand, deadline));
+        }
+
+        @Override
+        public Optional<Answer> atHand(String subscriber, List<String> poolIds) {
+            Ports running = ports;
+            return running == null ? Optional.empty() : running.lookups.atHand(subscriber, poolIds);
+        }
+
+        @Override
+        public CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadline) {
+            return running(lookups -> lookups.byAddress(space, address, demand, deadline));
+        }
+
+        @Override
+        public CompletableFuture<Answer> known(String subscriber) {
+            return running(lookups -> lookups.known(subscriber));
+        }
+
+        @Override
+        public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
+            return running(lookups -> lookups.spellingInUse(subscriber, poolIds));
+        }
+
+        @Override
+        public boolean leads(List<String> poolIds) {
+            Ports running = ports;
+            return running != null && running.lookups.leads(poolIds);
+        }
+
+        @Override
+        public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
+            return running(lookups -> lookups.past(question, demand, deadlineNanos));
+        }
+
+        @Override
+        public CompletableFuture<Map<Integer, Long>> level(
+                Demand demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
+            return running(lookups -> lookups.level(demand, segments, deadlineNanos));
+        }
+
+        @Override
+        public CompletableFuture<Explanation> explain(String space, Prefix address, long deadlineNanos) {
+            return running(lookups -> lookups.explain(space, address, deadlineNanos));
+        }
+
+        @Override
+        public CompletableFuture<Explanation> explain(String subscriber, long deadlineNanos) {
+            return running(lookups -> lookups.explain(subscriber, deadlineNanos));
+        }
+
+        @Override
+        public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool) {
+            return running(lookups -> lookups.reservations(pool));
+        }
+
+        @Override
+        public void together(Runnable lookups) {
+            Ports running = ports;
+            if (running == null) {
+                lookups.run(); // each of them says so
+            } else {
+                running.lookups.together(lookups);
+            }
+        }
+
+        private <T> CompletableFuture<T> running(Function<Lookups, CompletableFuture<T>> question) {
+            Ports running = ports;
+            return running == null ? CompletableFuture.failedFuture(starting()) : question.apply(running.lookups);
+        }
+    }
+
+    ReplicaStates copies() {
+        return new ReplicaStates() {
+            @Override
+            public @Nullable FollowState state(int segment) {
+                Ports running = ports;
+                return running == null ? null : running.copies.state(segment);
+            }
+
+            @Override
+            public long lag(int segment) {
+                Ports running = ports;
+                return running == null ? 0 : running.copies.lag(segment);
+            }
+        };
+    }
+
+    /** False for a segment whose copy here is suspect or being replaced. */
+    IntPredicate intact() {
+        return segment -> {
+            Ports running = ports;
+            return running == null || running.intact.test(segment);
+        };
+    }
+
+    /** Where every stream of a cluster begins: the same on all nodes, another one in each cluster. */
+    static Position genesis(String clusterId, int segment) {
+        return Position.start(segment, 1, Nonces.of(clusterId, segment));
+    }
+}

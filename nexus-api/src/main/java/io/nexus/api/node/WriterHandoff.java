@@ -1,0 +1,69 @@
+package io.nexus.api.node;
+
+import io.nexus.api.admin.recovery.IncarnationReconciler;
+import io.nexus.api.raft.RaftGroupControl;
+import io.nexus.api.raft.group.RatisGroups;
+import io.nexus.api.replication.sink.FeedClient;
+import io.nexus.statemachine.model.NodeEntry;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * A segment has one writer here: the feed lets go before a group starts, and takes over when it is gone.
+ *
+ * @param keeper knows which groups this node has to found, alone or with others, and so does not wait to be taken in
+ */
+record WriterHandoff(RatisGroups groups, Supplier<FeedClient> feed, Supplier<IncarnationReconciler> keeper, RepairDispatcher mending)
+        implements RaftGroupControl {
+    @Override
+    public CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members) {
+        return feed.get()
+                .unfollow(segment)
+                .thenCompose(free -> keeper.get().beforeGroupIsCreated(segment))
+                .thenCompose(prepared -> groups.createGroup(segment, members))
+                .thenRun(() -> mending.handedOver(segment));
+    }
+
+    @Override
+    public CompletableFuture<Void> createEmpty(int segment) {
+        List<NodeEntry> founding = keeper.get().founders(segment);
+        return founding != null
+                ? createGroup(segment, founding).thenRun(() -> keeper.get().founded(segment))
+                : feed.get()
+                        .unfollow(segment)
+                        .thenCompose(free -> groups.createEmpty(segment))
+                        .thenRun(() -> mending.handedOver(segment));
+    }
+
+    @Override
+    public CompletableFuture<Void> replaceMember(int segment, String oldNodeId, NodeEntry replacement) {
+        return groups.replaceMember(segment, oldNodeId, replacement);
+    }
+
+    @Override
+    public CompletableFuture<Void> addMember(int segment, NodeEntry node) {
+        return groups.addMember(segment, node);
+    }
+
+    @Override
+    public CompletableFuture<Void> dropMember(int segment, String nodeId) {
+        return groups.dropMember(segment, nodeId);
+    }
+
+    @Override
+    public CompletableFuture<Void> transferLeadership(int segment, String nodeId) {
+        return groups.transferLeadership(segment, nodeId);
+    }
+
+    @Override
+    public CompletableFuture<Void> removeGroup(int segment) {
+        return keeper.get()
+                .removeKeepingLog(segment, () -> groups.removeGroup(segment))
+                // Saving the log takes time, in which the node may have been given a new replica.
+                .thenCompose(gone -> groups.group(segment).hosted()
+                        ? CompletableFuture.completedFuture(null)
+                        : feed.get().follow(segment))
+                .thenRun(() -> mending.handedOver(segment));
+    }
+}

@@ -1,0 +1,255 @@
+package io.nexus.api.raft.election;
+
+import io.grpc.Channel;
+import io.grpc.stub.StreamObserver;
+import io.nexus.api.peer.Peers;
+import io.nexus.api.peer.v1.OwnerGoneReply;
+import io.nexus.api.peer.v1.OwnerGoneRequest;
+import io.nexus.api.peer.v1.SuccessionClaim;
+import io.nexus.api.peer.v1.SuccessionServiceGrpc;
+import io.nexus.api.raft.HostedGroup;
+import io.nexus.api.raft.group.RatisGroups;
+import io.nexus.api.raft.metrics.ConsensusMetrics;
+import io.nexus.api.raft.transport.RaftPort;
+import io.nexus.api.raft.workaround.RaftAddressResolver;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.apache.ratis.protocol.RaftPeer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a new owner elected at once when the process of the old one is gone, instead of after the second or two that Ratis
+ * waits for a leader that is only silent.
+ *
+ * <p>Gone is who closed the connection by which he sent entries, and refuses new ones at his Raft port. Each member that
+ * sees it tells the others; when all that are left have said so, the heir stands for election ({@link CandidateSelector}). Ratis
+ * refuses that once a later term was heard of, so each term has one such election at most, of one round ({@link
+ * ForcedElectionLimiter}), and its votes are counted as ever: a wrong alarm could cost a change of leadership, not an answer. Whatever
+ * does not fit (a cut, a frozen process, a member that says nothing, an heir that dies too) is left to Ratis' timeouts.
+ *
+ * <p>Threads: {@link #ended} and the service may be called by any; all else runs on one thread, which may block on a
+ * connection attempt. Standing waits for the disk, so several groups do it at once on threads of their own.
+ */
+public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceImplBase implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
+    private static final long TELL_MILLIS = 1_000;
+    /** A process that ends in order closes its port a little later than its connections. */
+    private static final int LOOKS = 10;
+
+    private static final long LOOK_MILLIS = 50;
+    /** Until the last entries that came by the connection are in the log, whose end decides who stands. */
+    private static final long ARRIVE_MILLIS = 20;
+
+    private static final int STANDING_MAX = 8;
+    private static final long IDLE_SECONDS = 10;
+
+    private final RatisGroups groups;
+    private final Peers peers;
+    private final IntFunction<List<String>> preference;
+    private final Predicate<String> mayLead;
+    private final ConsensusMetrics metrics;
+    private final FailoverNotices notices = new FailoverNotices();
+    /** Segment to the last term whose owner this member wanted to succeed. */
+    private final Map<Integer, Long> claimed = new HashMap<>();
+
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, task -> daemon(task, "raft-succession"));
+    private final ThreadPoolExecutor standing = new ThreadPoolExecutor(
+            STANDING_MAX,
+            STANDING_MAX,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> daemon(task, "raft-standing"),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    /**
+     * @param preference a segment's seats, preferred owner first
+     * @param mayLead false for a node that is drained
+     */
+    public FastFailover(
+            RatisGroups groups,
+            Peers peers,
+            IntFunction<List<String>> preference,
+            Predicate<String> mayLead,
+            ConsensusMetrics metrics) {
+        this.groups = groups;
+        this.peers = peers;
+        this.preference = preference;
+        this.mayLead = mayLead;
+        this.metrics = metrics;
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        standing.allowCoreThreadTimeOut(true);
+    }
+
+    /** A connection ended by which the node spoke to this one as a member of its groups. */
+    public void ended(String nodeId) {
+        after(0, () -> look(nodeId, LOOKS));
+    }
+
+    @Override
+    public void ownerGone(OwnerGoneRequest notice, StreamObserver<OwnerGoneReply> observer) {
+        after(0, () -> {
+            notices.add(notice, System.nanoTime());
+            if (notices.has(notice.getGone(), groups.nodeId(), System.nanoTime())) {
+                decide(notice.getGone());
+            }
+        });
+        observer.onNext(OwnerGoneReply.getDefaultInstance());
+        observer.onCompleted();
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        standing.shutdown();
+    }
+
+    /* --------------- on the thread --------------- */
+
+    private void look(String nodeId, int looks) {
+        List<HostedGroup> led = ledBy(nodeId);
+        if (led.isEmpty() || notices.has(nodeId, groups.nodeId(), System.nanoTime())) {
+            return;
+        }
+        Optional<RaftPeer> former = led.stream()
+                .flatMap(group -> group.peers().stream())
+                .filter(peer -> peer.getId().toString().equals(nodeId))
+                .map(peer -> RaftAddressResolver.resolve(peer, peers))
+                .findFirst();
+        if (former.isPresent() && RaftPort.refuses(former.get().getAddress())) {
+            after(ARRIVE_MILLIS, () -> report(nodeId));
+        } else if (looks > 1) {
+            after(LOOK_MILLIS, () -> look(nodeId, looks - 1));
+        } else {
+            metrics.succession("alive");
+        }
+    }
+
+    private void report(String gone) {
+        List<HostedGroup> led = ledBy(gone);
+        if (!led.isEmpty() && !notices.has(gone, groups.nodeId(), System.nanoTime())) {
+            tell(gone, led);
+            decide(gone);
+        }
+    }
+
+    private void tell(String gone, List<HostedGroup> led) {
+        OwnerGoneRequest notice = OwnerGoneRequest.newBuilder()
+                .setFrom(groups.nodeId())
+                .setGone(gone)
+                .addAllClaims(led.stream().map(this::claim).toList())
+                .build();
+        notices.add(notice, System.nanoTime());
+        Collection<String> others = new TreeSet<>();
+        led.forEach(group -> others.addAll(group.members()));
+        others.removeAll(List.of(gone, groups.nodeId()));
+        for (String other : others) {
+            Channel channel = peers.live(other);
+            if (channel != null) {
+                SuccessionServiceGrpc.newStub(channel)
+                        .withDeadlineAfter(TELL_MILLIS, TimeUnit.MILLISECONDS)
+                        .ownerGone(notice, new Told(other));
+            }
+        }
+    }
+
+    private SuccessionClaim claim(HostedGroup group) {
+        return SuccessionClaim.newBuilder()
+                .setSegment(group.segment())
+                .setLastTerm(group.logEndTerm())
+                .setLastIndex(Math.max(0, group.logEnd()))
+                .setWilling(mayLead.test(groups.nodeId()) && !group.machine().installing())
+                .build();
+    }
+
+    private void decide(String gone) {
+        long now = System.nanoTime();
+        for (HostedGroup group : ledBy(gone)) {
+            int segment = group.segment();
+            long term = group.heardTerm();
+            Collection<String> left = new TreeSet<>(group.members());
+            left.remove(gone);
+            boolean isHeir = CandidateSelector.heir(left, notices.claims(gone, segment, now), preference.apply(segment))
+                    .filter(groups.nodeId()::equals)
+                    .isPresent();
+            if (isHeir && !Objects.equals(claimed.put(segment, term), term)) {
+                standing.execute(() -> guarded(() -> stand(group, gone)));
+            }
+        }
+    }
+
+    private void stand(HostedGroup group, String gone) {
+        boolean stands = false;
+        try {
+            stands = group.stand(gone);
+        } catch (IOException e) {
+            LOG.atInfo().addKeyValue("segment", group.segment()).setCause(e).log("could not stand for election");
+        }
+        metrics.succession(stands ? "stood" : "refused");
+        LOG.atInfo()
+                .addKeyValue("segment", group.segment())
+                .addKeyValue("gone", gone)
+                .addKeyValue("stands", stands)
+                .log("the owner's process is gone, standing for election");
+    }
+
+    private List<HostedGroup> ledBy(String nodeId) {
+        return groups.hosted().stream()
+                .filter(group -> group.stoppedBecause() == null && nodeId.equals(group.leader()))
+                .toList();
+    }
+
+    private void after(long millis, Runnable task) {
+        try {
+            var unused = thread.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closed) {
+            LOG.atDebug().log("closed");
+        }
+    }
+
+    private static Thread daemon(Runnable task, String name) {
+        Thread worker = new Thread(task, name);
+        worker.setDaemon(true);
+        return worker;
+    }
+
+    private static void guarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.atError().setCause(e).log("succession failed, the timeouts of Ratis remain");
+        }
+    }
+
+    /** Who was not told says nothing either, and the election waits for Ratis. */
+    private record Told(String nodeId) implements StreamObserver<OwnerGoneReply> {
+        @Override
+        public void onNext(OwnerGoneReply reply) {}
+
+        @Override
+        public void onCompleted() {}
+
+        @Override
+        public void onError(Throwable failure) {
+            LOG.atInfo()
+                    .addKeyValue("peer", nodeId)
+                    .addKeyValue("why", failure.getMessage())
+                    .log("could not tell that an owner is gone");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.nexus.api.raft.group;
+
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.ratis.Inspection;
+import io.nexus.statemachine.ratis.StoreStateMachine;
+import java.util.List;
+import org.apache.ratis.statemachine.StateMachine;
+import org.jspecify.annotations.Nullable;
+
+/** The state machine that keeps its rows in the node's store. */
+record StoreMachineFactory(StoreStateMachine machine) implements StateMachineFactory.Machine {
+    @Override
+    public StateMachine ratis() {
+        return machine;
+    }
+
+    @Override
+    public boolean installing() {
+        return machine.installing();
+    }
+
+    @Override
+    public List<Command> due(long nowMillis, int limit) {
+        return machine.engine().due(nowMillis, limit);
+    }
+
+    @Override
+    public long dedupWindowMillis(long nowMillis) {
+        return machine.engine().dedupWindowMillis(nowMillis);
+    }
+
+    @Override
+    public void renew() {
+        machine.renew();
+    }
+
+    @Override
+    public @Nullable Inspection inspect(int instance, long unit) {
+        return machine.turns().inspect(instance, unit);
+    }
+
+    @Override
+    public void condemn(String because) {
+        machine.turns().condemn(because);
+    }
+
+    @Override
+    public void flush() {
+        machine.flush();
+    }
+
+    @Override
+    public void prepareClose() {
+        machine.prepareClose();
+    }
+}

@@ -1,0 +1,46 @@
+package io.nexus.api.raft.transport;
+
+import io.nexus.api.raft.workaround.CommitIndexNotifier;
+import io.nexus.api.raft.workaround.ForcedElectionLimiter;
+import io.nexus.api.raft.workaround.PromptAppender;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+
+/** Ratis' own gRPC transport with {@link PromptAppender}s and {@link ForcedElectionLimiter}. Ratis makes it by its name, so it is public. */
+public final class RaftRpcType implements RpcType {
+    @Override
+    public String name() {
+        return getClass().getName();
+    }
+
+    @Override
+    public RpcFactory newFactory(Parameters parameters) {
+        return new Factory(parameters);
+    }
+
+    private static final class Factory extends GrpcFactory {
+        private final CommitIndexNotifier news;
+
+        Factory(Parameters parameters) {
+            super(parameters);
+            this.news = CommitIndexNotifier.of(parameters);
+        }
+
+        @Override
+        public GrpcServices newRaftServerRpc(RaftServer server) {
+            return ForcedElectionLimiter.over(super.newRaftServerRpc(server), server.getProperties());
+        }
+
+        @Override
+        public LogAppender newLogAppender(RaftServer.Division group, LeaderState leader, FollowerInfo follower) {
+            return new PromptAppender(group, leader, follower, news);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.nexus.api.raft.workaround;
+
+import io.nexus.api.raft.election.FastFailover;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.Context;
+import org.apache.ratis.thirdparty.io.grpc.Context.CancellableContext;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a member stand only once without having asked whether the others want an election. Ratis leaves out that question
+ * (the pre-vote) when a leader hands over or its process is gone ({@link FastFailover}). If too few answer, Ratis 3.3.0 goes
+ * on like that in one later term after the other, and a leader who is fine for the others steps down each time. Here
+ * whoever has not answered just before that has refused: the member is a follower again, and Ratis asks first from then on.
+ *
+ * <p>Stands between Ratis and its gRPC transport. Thread-safe.
+ */
+public final class ForcedElectionLimiter implements InvocationHandler {
+    /** Of the shortest time after which Ratis would stand again. */
+    private static final double SHARE = 0.9;
+
+    private final GrpcServices wire;
+    private final long answerNanos;
+    private final long roundNanos;
+    /** Group to when this member last asked whether there should be an election. */
+    private final Map<ByteString, Asked> asked = new ConcurrentHashMap<>();
+
+    private final ScheduledThreadPoolExecutor clock = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "raft-one-round");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private record Asked(long term, long nanos) {}
+
+    /** @param roundNanos for which Ratis waits for votes at most */
+    private ForcedElectionLimiter(GrpcServices wire, long answerNanos, long roundNanos) {
+        this.wire = wire;
+        this.answerNanos = answerNanos;
+        this.roundNanos = roundNanos;
+        clock.setRemoveOnCancelPolicy(true);
+    }
+
+    public static GrpcServices over(GrpcServices wire, RaftProperties properties) {
+        long timeoutMin = RaftServerConfigKeys.Rpc.timeoutMin(properties).toLong(TimeUnit.NANOSECONDS);
+        long timeoutMax = RaftServerConfigKeys.Rpc.timeoutMax(properties).toLong(TimeUnit.NANOSECONDS);
+        return (GrpcServices) Proxy.newProxyInstance(
+                ForcedElectionLimiter.class.getClassLoader(),
+                new Class<?>[] {GrpcServices.class},
+                new ForcedElectionLimiter(wire, (long) (timeoutMin * SHARE), timeoutMax));
+    }
+
+    /** Ratis' own transport, which appenders need. */
+    public static GrpcServicesImpl wire(RaftServerRpc over) {
+        return (GrpcServicesImpl) ((ForcedElectionLimiter) Proxy.getInvocationHandler(over)).wire;
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+        if (arguments != null && arguments[0] instanceof RequestVoteRequestProto request) {
+            return voteOrReconnect(request);
+        }
+        if (method.getName().equals("close")) {
+            clock.shutdownNow();
+            RatisTransportCloser.close(wire);
+            return null;
+        }
+        try {
+            return method.invoke(wire, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    private RequestVoteReplyProto voteOrReconnect(RequestVoteRequestProto request) throws Exception {
+        try {
+            return vote(request);
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+                RaftPeerId peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+                ConnectBackoff.reset((GrpcServicesImpl) wire, peer);
+            }
+            throw e;
+        }
+    }
+
+    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws Exception {
+        ByteString group = request.getServerRequest().getRaftGroupId().getId();
+        if (request.getPreVote()) {
+            asked.put(group, new Asked(request.getCandidateTerm(), System.nanoTime()));
+            return wire.requestVote(request);
+        }
+        Asked before = asked.get(group);
+        boolean isWanted = before != null
+                && before.term == request.getCandidateTerm() - 1
+                && System.nanoTime() - before.nanos <= roundNanos;
+        return isWanted ? wire.requestVote(request) : soon(() -> wire.requestVote(request));
+    }
+
+    private RequestVoteReplyProto soon(Callable<RequestVoteReplyProto> call) throws Exception {
+        CancellableContext context = Context.current().withDeadlineAfter(answerNanos, TimeUnit.NANOSECONDS, clock);
+        try {
+            return context.call(call);
+        } finally {
+            context.cancel(null);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.nexus.api.raft.workaround;
+
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes only what is meant for this node. Ratis looks at the group and not at the addressee: a node that lost its disk
+ * and came back at the same address would answer in the name of the member that it was, with votes that it forgot and
+ * entries that it does not have.
+ */
+public final class RecipientCheck implements ServerInterceptor {
+    private final ByteString self;
+
+    public RecipientCheck(String nodeId) {
+        this.self = ByteString.copyFromUtf8(nodeId);
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return new Checked<>(call, next.startCall(call, headers));
+    }
+
+    private final class Checked<Q, A> extends SimpleForwardingServerCallListener<Q> {
+        private final ServerCall<Q, A> call;
+        private boolean refused;
+
+        Checked(ServerCall<Q, A> call, ServerCall.Listener<Q> next) {
+            super(next);
+            this.call = call;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            if (refused) {
+                return;
+            }
+            if (isForSelf(message)) {
+                super.onMessage(message);
+                return;
+            }
+            refused = true;
+            call.close(Status.UNAVAILABLE.withDescription("another node is here now"), new Metadata());
+            super.onCancel();
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!refused) {
+                super.onHalfClose();
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            if (!refused) {
+                super.onCancel();
+            }
+        }
+    }
+
+    private boolean isForSelf(Object message) {
+        RaftRpcRequestProto request = request(message);
+        return request == null || request.getReplyId().equals(self);
+    }
+
+    /** Who says a member's message to whom; null if it is none. */
+    public static @Nullable RaftRpcRequestProto request(Object message) {
+        if (message instanceof AppendEntriesRequestProto append) {
+            return append.getServerRequest();
+        }
+        if (message instanceof RequestVoteRequestProto vote) {
+            return vote.getServerRequest();
+        }
+        if (message instanceof InstallSnapshotRequestProto snapshot) {
+            return snapshot.getServerRequest();
+        }
+        if (message instanceof StartLeaderElectionRequestProto election) {
+            return election.getServerRequest();
+        }
+        if (message instanceof ReadIndexRequestProto read) {
+            return read.getServerRequest();
+        }
+        return null;
+    }
+}

@@ -1,0 +1,29 @@
+package io.nexus.api.service;
+
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.PoolEntry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An allocation with what a gateway needs besides.
+ *
+ * @param pool null while this node does not know the pool
+ * @param subscriber the id that a response shows: the caller's spelling if the request named one, else the stored id
+ */
+public record AllocationView(Allocation allocation, @Nullable PoolEntry pool, String subscriber) {
+    public AllocationView(Allocation allocation, @Nullable PoolEntry pool) {
+        this(allocation, pool, allocation.owner().subscriber());
+    }
+
+    /** The stored subscriber id if it differs from {@link #subscriber}, else empty. */
+    public String otherStoredSubscriber() {
+        String stored = allocation.owner().subscriber();
+        return stored.equals(subscriber) ? "" : stored;
+    }
+
+    /** The same allocation in a response to a request that named this subscriber id. */
+    public AllocationView requestedAs(String id) {
+        return subscriber.equals(id) ? this : new AllocationView(allocation, pool, Ids.subscriber(id));
+    }
+}

@@ -1,0 +1,238 @@
+package io.nexus.api.service;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.lookup.Lookups.PastQuestion;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Duids;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.Macs;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.PoolRules;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * From what a caller wrote to values of the domain. Everything that is wrong is a {@code ProblemException} with reason
+ * INVALID_FIELD and the field's name as {@code nexus.v1} spells it. Pure.
+ */
+public final class RequestValidator {
+    private static final byte[] NONE = {};
+
+    private RequestValidator() {}
+
+    /** As it is kept. */
+    public static String subscriber(String id) {
+        reject("subscriber_id", Ids.subscriberProblem(id));
+        return Ids.subscriber(id);
+    }
+
+    /** @param field {@code pool_id}, or {@code id} where the pool itself is meant */
+    public static String pool(String field, String id) {
+        reject(field, Ids.poolProblem(id));
+        return id;
+    }
+
+    /** Empty means the default space. */
+    public static String space(String space) {
+        if (space.isEmpty()) {
+            return PoolSpec.DEFAULT_SPACE;
+        }
+        reject("space", Ids.spaceProblem(space));
+        return space;
+    }
+
+    /** Fails with UPGRADE_REQUIRED for a DUID that a replica at this feature level cannot store. */
+    public static Identity identity(String subscriber, String duid, int iaid, int featureLevel) {
+        Identity identity = new Identity(subscriber(subscriber), duid(duid), iaid);
+        int required = Duids.requiredFeatureLevel(identity.duid());
+        if (required > featureLevel) {
+            throw Problem.upgradeRequired("A DUID of " + identity.duid().length + " octets", required, featureLevel)
+                    .exception();
+        }
+        return identity;
+    }
+
+    /** Null if there is none. */
+    static @Nullable String requestId(String id) {
+        if (id.isEmpty()) {
+            return null;
+        }
+        reject("request_id", Ids.requestProblem(id));
+        return id;
+    }
+
+    public static byte[] mac(String text) {
+        return text.isEmpty() ? NONE : value("mac", Macs.parse(text));
+    }
+
+    private static byte[] duid(String text) {
+        return text.isEmpty() ? NONE : value("duid", Duids.parse(text));
+    }
+
+    public static long ttl(long seconds, @Nullable AllocType type) {
+        if (seconds < 0 || seconds > PoolRules.TTL_SECONDS_MAX) {
+            throw wrong(
+                    "ttl_seconds",
+                    "%d is not between 0 (the pool's default) and %d, ten years",
+                    seconds,
+                    PoolRules.TTL_SECONDS_MAX);
+        }
+        if (seconds > 0 && type == AllocType.PERMANENT) {
+            throw wrong("ttl_seconds", "a permanent allocation has no lease time: leave one of the two out");
+        }
+        return seconds;
+    }
+
+    /** As the domain counts them; 0: any. */
+    public static int generation(long generation) {
+        if (generation < 0 || generation > Integer.MAX_VALUE) {
+            throw wrong("generation", "%s was never given to anybody", Long.toUnsignedString(generation));
+        }
+        return (int) generation;
+    }
+
+    /** Empty: none in particular. */
+    public static String gateway(String gateway) {
+        reject("gateway_id", Ids.attachmentProblem(gateway, Attachment.GATEWAY_BYTES_MAX));
+        return gateway;
+    }
+
+    public static Attachment attachment(String gateway, String circuit) {
+        gateway(gateway);
+        reject("circuit_id", Ids.attachmentProblem(circuit, Attachment.CIRCUIT_BYTES_MAX));
+        return gateway.isEmpty() && circuit.isEmpty() ? Attachment.NONE : new Attachment(gateway, circuit);
+    }
+
+    /** A length that is asked for; 0: any. */
+    public static int length(long length) {
+        if (length < 0 || length > Family.IPV6.bits()) {
+            throw wrong("prefix_length", "%d is not between 1 and %d", length, Family.IPV6.bits());
+        }
+        return (int) length;
+    }
+
+    /** Of a pool of addresses that are shorter than that. */
+    public static void length(int length, PoolSpec pool) {
+        int longest = pool.cidr().family().bits();
+        if (length > longest) {
+            throw wrong("prefix_length", "%d is more than the %d bits that pool %s has", length, longest, pool.id());
+        }
+    }
+
+    /** How long an offer stands. */
+    public static long offerTtl(long seconds, @Nullable AllocType type) {
+        if (type != null) {
+            throw wrong("alloc_type", "an offer has none: give it with the confirm");
+        }
+        return ttl(seconds, null);
+    }
+
+    /** The unit of the pool that is meant; null if the text is empty. */
+    public static @Nullable Prefix requested(String ip, PoolSpec pool) {
+        if (ip.isEmpty()) {
+            return null;
+        }
+        Prefix given = value("ip", AddressText.parseAddressOrPrefix(ip));
+        if (!pool.contains(given)) {
+            String kind = pool.range() == null ? "CIDR" : "range";
+            throw wrong("ip", "%s is not inside %s, the %s of pool %s", given, pool.addressesText(), kind, pool.id());
+        }
+        int unit = pool.unitLength();
+        boolean bare = ip.indexOf('/') < 0;
+        Prefix masked = Prefix.masked(given.family(), given.hi(), given.lo(), Math.min(unit, given.length()));
+        if (bare && (masked.hi() != given.hi() || masked.lo() != given.lo())) {
+            throw wrong("ip", "%s is not the start of a /%d: did you mean %s?", ip, unit, masked);
+        }
+        if (!bare && given.length() != unit) {
+            throw wrong("ip", "%s is a /%d, but pool %s hands out /%d", given, given.length(), pool.id(), unit);
+        }
+        return masked;
+    }
+
+    /** The unit of the pool that is meant, which must be given. */
+    public static Prefix unit(String ip, PoolSpec pool) {
+        Prefix unit = requested(ip, pool);
+        if (unit == null) {
+            throw wrong("ip", "is missing");
+        }
+        return unit;
+    }
+
+    public static Claimant claimant(Requests.Reserve request) {
+        boolean bySubscriber = !request.subscriber().isEmpty();
+        boolean byMac = !request.mac().isEmpty();
+        boolean byDuid = !request.duid().isEmpty();
+        if ((bySubscriber ? 1 : 0) + (byMac ? 1 : 0) + (byDuid ? 1 : 0) != 1) {
+            throw wrong("subscriber_id", "give exactly one of subscriber_id, mac and duid");
+        }
+        if (byDuid) {
+            return Claimant.duid(duid(request.duid()), request.iaid());
+        }
+        return byMac ? Claimant.mac(mac(request.mac())) : Claimant.subscriber(subscriber(request.subscriber()));
+    }
+
+    /** An address or prefix of no particular pool. */
+    public static Prefix address(String ip) {
+        return value("ip", AddressText.parseAddressOrPrefix(ip));
+    }
+
+    /** Of a prefix that several subscribers of the pool may have a part of: nobody has it, and that denies nothing. */
+    public static ProblemException tooWide(Prefix asked, PoolSpec pool) {
+        return Problem.field(
+                        "ip",
+                        "%s is wider than the /%d that pool %s gives to one subscriber: ask for one of those",
+                        asked,
+                        pool.unitLength(),
+                        pool.id())
+                .exception();
+    }
+
+    public static PastQuestion past(Requests.Past past) {
+        if (past.fromMillis() < 0 || past.toMillis() <= past.fromMillis()) {
+            throw wrong("to_ms", "the time span ends before it begins");
+        }
+        return new PastQuestion(space(past.space()), address(past.ip()), past.fromMillis(), past.toMillis());
+    }
+
+    public static Demand demand(Requests.Freshness freshness) {
+        Token token = null;
+        if (!freshness.token().isEmpty()) {
+            token = Token.decode(freshness.token())
+                    .orElseThrow(() -> wrong("token", "%s is not a token of Nexus", quoted(freshness.token())));
+        }
+        if (freshness.maxStalenessMillis() < 0) {
+            throw wrong("max_staleness_ms", "%d is negative", freshness.maxStalenessMillis());
+        }
+        return new Demand(token, freshness.maxStalenessMillis(), freshness.owner());
+    }
+
+    public static <T> T value(String field, Parsed<T> parsed) {
+        reject(field, parsed.problem());
+        return parsed.get();
+    }
+
+    public static void reject(String field, @Nullable String problem) {
+        if (problem != null) {
+            throw wrong(field, "%s", problem);
+        }
+    }
+
+    public static RuntimeException wrong(String field, String format, Object... args) {
+        return Problem.field(field, format, args).exception();
+    }
+
+    /** A caller's text as a message may repeat it. */
+    private static String quoted(String text) {
+        String shown = text.length() > 64 ? text.substring(0, 64) + "..." : text;
+        return "'" + shown.replaceAll("[^\\x20-\\x7e]", "?") + "'";
+    }
+}

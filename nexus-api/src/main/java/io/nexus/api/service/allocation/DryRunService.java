@@ -1,0 +1,91 @@
+package io.nexus.api.service.allocation;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.DryRunResult;
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.lookup.SubscriberResolver;
+import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Outcome.Foreseen;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Says what an allocate would be answered now, by the word of the pools' owners and by the rules of the allocate itself,
+ * and gives nothing. Thread-safe, never blocks; futures fail with {@code ProblemException}.
+ */
+public final class DryRunService {
+    /** What is wrong with the question is no answer to it. */
+    private static final Set<Reason> MISTAKES = EnumSet.of(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL);
+
+    private final PoolGroupAccess ports;
+    private final SubscriberResolver resolver;
+
+    DryRunService(PoolGroupAccess ports, SubscriberResolver resolver) {
+        this.resolver = resolver;
+        this.ports = ports;
+    }
+
+    /** One for each pool of a group, in the order in which an allocate asks them; of a pool one. */
+    public CompletableFuture<List<DryRunResult>> foresee(Requests.Foresee request, long deadlineNanos) {
+        return AllocationService.guarded(() -> {
+            Identity given = RequestValidator.identity(
+                    request.subscriber(),
+                    request.duid(),
+                    request.iaid(),
+                    ports.router().featureLevel());
+            String poolId = RequestValidator.pool("pool_id", request.poolId());
+            byte[] mac = RequestValidator.mac(request.mac());
+            int length = RequestValidator.length(request.prefixLength());
+            return ports.groups()
+                    .find(poolId, deadlineNanos)
+                    .thenCompose(group -> group.isEmpty()
+                            ? ports.pools()
+                                    .find("pool_id", poolId, deadlineNanos)
+                                    .thenApply(List::of)
+                            : ports.resolve(group.get(), deadlineNanos)
+                                    .thenApply(found -> found.candidates(request.ip(), length)))
+                    .thenCompose(pools -> resolver.forAllocation(given, poolId, request.ip(), deadlineNanos)
+                            .thenCompose(owner -> each(pools, owner, mac, request.ip(), deadlineNanos)));
+        });
+    }
+
+    private CompletableFuture<List<DryRunResult>> each(
+            List<PoolEntry> pools, Identity owner, byte[] mac, String ip, long deadlineNanos) {
+        CompletableFuture<List<DryRunResult>> all = CompletableFuture.completedFuture(new ArrayList<>());
+        for (PoolEntry pool : pools) {
+            all = all.thenCombine(of(pool.spec().id(), owner, mac, ip, deadlineNanos), (list, outlook) -> {
+                list.add(outlook);
+                return list;
+            });
+        }
+        return all;
+    }
+
+    private CompletableFuture<DryRunResult> of(String poolId, Identity owner, byte[] mac, String ip, long deadlineNanos) {
+        CompletableFuture<PoolCommands.Done> asked = ports.commands()
+                .submit(
+                        poolId,
+                        ports.ids().next(),
+                        pool -> new Command.Foresee(new Command.Allocate(
+                                pool.instance(), owner, mac, RequestValidator.requested(ip, pool.spec()), null, 0)),
+                        deadlineNanos);
+        return PoolGroupAccess.either(
+                asked,
+                done -> CompletableFuture.completedFuture(new DryRunResult(poolId, (Foreseen) done.decided(), null)),
+                problem -> refused(poolId, problem));
+    }
+
+    private static CompletableFuture<DryRunResult> refused(String poolId, Problem problem) {
+        return MISTAKES.contains(problem.reason())
+                ? CompletableFuture.failedFuture(problem.exception())
+                : CompletableFuture.completedFuture(new DryRunResult(poolId, null, problem));
+    }
+}

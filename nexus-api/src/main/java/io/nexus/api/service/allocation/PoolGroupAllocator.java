@@ -1,0 +1,435 @@
+package io.nexus.api.service.allocation;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.TargetPins;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.allocation.PoolGroupAccess.Found;
+import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One allocate or offer on its way through a pool group. Its steps are in {@code nexus-api/DESIGN.md}, why they are sound
+ * in {@code nexus-statemachine/DESIGN.md}; each may be repeated, by this walk or by another one of the same owner. One
+ * walk has one step under way at a time.
+ *
+ * <p>A walk with a request id pins its allocation. It sends {@code KeepSeat} only for an allocation that the home has named
+ * under the same command id, and both segments remember their answers. If that allocation turns out to be gone, the walk
+ * goes on under the next id ({@link CommandIds#after}). A retry follows the same ids to the first answer.
+ */
+final class PoolGroupAllocator {
+    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+    private static final Set<Reason> NEXT =
+            EnumSet.of(Reason.POOL_EXHAUSTED, Reason.POOL_DRAINING, Reason.POOL_SEALED, Reason.NO_SUCH_POOL);
+
+    /** What the first attempt did with the claim that the home named. */
+    private static final long USED = 0;
+
+    private static final long SKIPPED = 1;
+
+    private final PoolGroupAccess ports;
+    private final AllocationSpec wish;
+    private final long deadlineNanos;
+    private Found group;
+    private List<PoolEntry> pools;
+    /** Where the walk over the pools begins; it goes round. */
+    private int first;
+
+    private int rounds;
+    private boolean homeAsked;
+    private boolean triedRights;
+    /** It was given something that it did not have, though that may not have become its seat. */
+    private boolean isNew;
+
+    private boolean onlyDraining = true;
+
+    private final boolean pins;
+    private long commandId;
+    /** The allocation in another segment that the home has named under the current command id. */
+    private SeatCommand.@Nullable Holding pinned;
+
+    private PoolGroupAllocator(PoolGroupAccess ports, Found group, AllocationSpec wish, long deadlineNanos) {
+        this.ports = ports;
+        this.group = group;
+        this.pools = List.of();
+        this.wish = wish;
+        this.deadlineNanos = deadlineNanos;
+        this.pins = wish.idempotency().hasReceipts(ports.router());
+        this.commandId = wish.commandId();
+    }
+
+    static CompletableFuture<Granted> start(PoolGroupAccess ports, GroupEntry group, AllocationSpec wish, long deadlineNanos) {
+        return ports.resolve(group, deadlineNanos).thenCompose(found -> {
+            PoolGroupAllocator walk = new PoolGroupAllocator(ports, found, wish, deadlineNanos);
+            walk.choosePools();
+            return walk.look();
+        });
+    }
+
+    private void choosePools() {
+        pools = group.candidates(wish.ip(), wish.prefixLength());
+        first = 0;
+    }
+
+    /* --------------- what there is already --------------- */
+
+    private CompletableFuture<Granted> look() {
+        rounds++;
+        if (rounds > PoolGroupAccess.ROUNDS_MAX) {
+            return CompletableFuture.failedFuture(Problem.retry(
+                            Reason.OVERLOADED,
+                            RETRY_AFTER,
+                            "others change what %s has in group %s at the same time: try again",
+                            wish.owner().subscriber(),
+                            group.entry().id())
+                    .exception());
+        }
+        return ports.reader().known(group.entry(), wish.owner()).thenCompose(this::begin);
+    }
+
+    private CompletableFuture<Granted> begin(PoolGroupReader.Known known) {
+        boolean isElsewhere = known.claimed() != null
+                || known.held().stream().anyMatch(held -> !isInHome(held))
+                || known.rights().stream().anyMatch(pool -> !group.isHome(pool));
+        if (!pins || !isElsewhere) {
+            return follow(known);
+        }
+        return PoolGroupAccess.either(
+                askSeat(pools.get(0), TargetPins.deadline(wish.idempotency(), deadlineNanos)), this::told, problem -> {
+                    if (problem.reason() == Reason.NO_SUCH_ALLOCATION) {
+                        return follow(new PoolGroupReader.Known(null, known.held(), known.rights()));
+                    }
+                    Allocation claimed = known.claimed();
+                    if (claimed == null
+                            || group.pool(claimed.instance()) == null
+                            || !TargetPins.maySkip(wish.idempotency(), problem)) {
+                        return changed(problem);
+                    }
+                    pinned = SeatCommand.Holding.of(claimed); // a claimed address is kept without the home
+                    return keep(claimed);
+                });
+    }
+
+    private boolean isInHome(Allocation allocation) {
+        PoolEntry pool = group.pool(allocation.instance());
+        return pool != null && group.isHome(pool);
+    }
+
+    private CompletableFuture<Granted> follow(PoolGroupReader.Known known) {
+        Allocation claimed = known.claimed();
+        if (claimed != null && group.pool(claimed.instance()) != null) {
+            return keep(claimed);
+        }
+        for (Allocation held : known.held()) {
+            PoolEntry pool = group.pool(held.instance());
+            if (pool != null && group.isHome(pool)) {
+                return from(pool);
+            }
+        }
+        for (Allocation held : known.held()) {
+            if (group.pool(held.instance()) != null) {
+                return claim(claimed == null ? null : SeatCommand.Holding.of(claimed), held);
+            }
+        }
+        if (!triedRights && wish.isOfAnyAddress()) {
+            triedRights = true;
+            for (PoolEntry pool : known.rights()) {
+                if (group.pool(pool.instance()) != null && !group.isHome(pool)) {
+                    return comeBack(pool);
+                }
+            }
+        }
+        return next(0);
+    }
+
+    private Allocation given(PoolCommands.Done done) {
+        isNew |= done.outcome().changed();
+        return done.outcome().allocations().get(0);
+    }
+
+    /** What is this node's word only: the pool itself says whether there is something to come back to. */
+    private CompletableFuture<Granted> comeBack(PoolEntry pool) {
+        return PoolGroupAccess.either(
+                ports.commands()
+                        .submit(
+                                pool.spec().id(),
+                                pins ? ports.ids().next() : commandId,
+                                wish.idempotency(),
+                                found -> wish.keep(found, 0, true, ports.ids().next()),
+                                deadlineNanos),
+                done -> claim(null, given(done)),
+                problem -> PoolGroupAccess.isGone(problem) ? next(0) : failed(problem));
+    }
+
+    /* --------------- a seat in another segment --------------- */
+
+    /** The claimed seat goes on, if it is still there; else what its owner may come back to is offered. */
+    private CompletableFuture<Granted> keep(Allocation seat) {
+        PoolEntry pool = group.pool(seat.instance());
+        if (pins && !SeatCommand.Holding.of(seat).equals(pinned)) {
+            return askHome(pools.get(0), () -> next(0));
+        }
+        if (pool == null) {
+            return drop(seat);
+        }
+        return PoolGroupAccess.either(
+                ports.commands()
+                        .submit(
+                                pool.spec().id(),
+                                commandId,
+                                found -> wrap(
+                                        wish.keep(
+                                                found,
+                                                seat.causalLength(),
+                                                wish.isOfAnyAddress(),
+                                                ports.ids().next()),
+                                        TargetPins.key(seat)),
+                                deadlineNanos),
+                done -> kept(seat, done),
+                problem -> PoolGroupAccess.isGone(problem) ? drop(seat) : failed(problem));
+    }
+
+    /** @param subject keeps the receipt for one allocation from answering a command about another */
+    private Command wrap(Command command, Object... subject) {
+        return pins
+                ? wish.idempotency().once(ports.router(), command, subject)
+                : wish.idempotency().withAge(ports.router(), command);
+    }
+
+    /** The pinned allocation is gone, and this step had no effect. */
+    private void unpin() {
+        if (pins) {
+            commandId = CommandIds.after(commandId);
+            pinned = null;
+            homeAsked = false;
+        }
+    }
+
+    private CompletableFuture<Granted> kept(Allocation seat, PoolCommands.Done done) {
+        Allocation now = done.outcome().allocations().get(0);
+        if (!SeatCommand.Holding.of(now).equals(SeatCommand.Holding.of(seat))) {
+            unpin();
+            Allocation offered = given(done);
+            return done.isReplay()
+                    ? askHome(pools.get(0), () -> next(0))
+                    : claim(SeatCommand.Holding.of(seat), offered);
+        }
+        Prefix requested = wish.isOfAnyAddress() ? null : RequestValidator.address(wish.ip());
+        if (requested != null && !now.prefix().contains(requested)) {
+            return CompletableFuture.failedFuture(Problem.of(
+                            Reason.ADDRESS_TAKEN,
+                            "%s holds %s in pool %s already: release it to get another",
+                            wish.owner().subscriber(),
+                            now.prefix(),
+                            now.poolId())
+                    .exception());
+        }
+        return CompletableFuture.completedFuture(new Granted(new AllocationView(now, done.pool()), isNew, done.token()));
+    }
+
+    /** The claim is of something that has ended, or is not of the group any more. */
+    private CompletableFuture<Granted> drop(Allocation seat) {
+        unpin();
+        return PoolGroupAccess.either(
+                ports.claim(group, wish.owner(), SeatCommand.Holding.of(seat), null, deadlineNanos),
+                told -> told.seat().isPresent() ? sits(told.seat().get()) : next(0),
+                this::changed);
+    }
+
+    private CompletableFuture<Granted> claim(SeatCommand.@Nullable Holding expected, Allocation given) {
+        return PoolGroupAccess.either(
+                ports.claim(group, wish.owner(), expected, given, deadlineNanos),
+                told -> {
+                    if (told.seat().isEmpty()) {
+                        return look(); // what was expected is gone meanwhile
+                    }
+                    Allocation seat = told.seat().get();
+                    return SeatCommand.Holding.of(seat).equals(SeatCommand.Holding.of(given))
+                            ? keep(seat)
+                            : leave(given).thenCompose(left -> sits(seat));
+                },
+                this::changed);
+    }
+
+    /** Not before its time is over if that cannot be told now. */
+    private CompletableFuture<Boolean> leave(Allocation offered) {
+        PoolEntry pool = group.pool(offered.instance());
+        return pool == null
+                ? CompletableFuture.completedFuture(false)
+                : ports.router()
+                        .submit(
+                                pool.segment(),
+                                ports.ids().next(),
+                                new LeaveSeat(pool.instance(), wish.owner(), offered.causalLength()),
+                                deadlineNanos)
+                        .handle((decided, thrown) -> thrown == null);
+    }
+
+    /** The home says where the owner sits. */
+    private CompletableFuture<Granted> sits(Allocation seat) {
+        rounds++;
+        if (rounds > PoolGroupAccess.ROUNDS_MAX) {
+            return look();
+        }
+        PoolEntry pool = group.pool(seat.instance());
+        return pool != null && group.isHome(pool) ? from(pool) : keep(seat);
+    }
+
+    /* --------------- something new --------------- */
+
+    private CompletableFuture<Granted> from(PoolEntry pool) {
+        first = Math.max(0, pools.indexOf(pool));
+        return next(0);
+    }
+
+    private CompletableFuture<Granted> next(int index) {
+        if (index == pools.size()) {
+            return CompletableFuture.failedFuture(exhausted());
+        }
+        PoolEntry pool = pools.get((first + index) % pools.size());
+        if (group.isHome(pool)) {
+            homeAsked = true;
+            return PoolGroupAccess.either(
+                    ports.commands()
+                            .submit(
+                                    pool.spec().id(),
+                                    commandId,
+                                    found -> wrap(wish.take(group.view(), found)),
+                                    deadlineNanos),
+                    this::taken,
+                    problem -> refused(problem, index));
+        }
+        return homeAsked ? offer(pool, index) : askHome(pool, () -> offer(pool, index));
+    }
+
+    private CompletableFuture<Granted> taken(PoolCommands.Done done) {
+        Allocation seat = done.outcome().allocations().get(0);
+        PoolEntry pool = group.pool(seat.instance());
+        return pool != null && group.isHome(pool)
+                ? CompletableFuture.completedFuture(
+                        new Granted(new AllocationView(seat, pool), done.outcome().changed(), done.token()))
+                : told(new PoolGroupAccess.Told(Optional.of(seat), done.token(), done.isReplay()));
+    }
+
+    /** Before anything is offered elsewhere: the home may know of a seat. */
+    private CompletableFuture<Granted> askHome(PoolEntry pool, Supplier<CompletableFuture<Granted>> withoutSeat) {
+        return PoolGroupAccess.either(
+                askSeat(pool, deadlineNanos),
+                this::told,
+                problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION ? withoutSeat.get() : changed(problem));
+    }
+
+    /** Fails with NO_SUCH_ALLOCATION if the home knows of no seat. */
+    private CompletableFuture<PoolGroupAccess.Told> askSeat(PoolEntry pool, long untilNanos) {
+        homeAsked = true;
+        return ports.home(group, commandId, wrap(wish.look(group.view(), pool)), untilNanos);
+    }
+
+    /** Goes on with the home's answer to a {@code TakeSeat}. */
+    private CompletableFuture<Granted> told(PoolGroupAccess.Told told) {
+        Allocation seat = told.seat().orElseThrow();
+        boolean isMember = group.pool(seat.instance()) != null;
+        if (!pins || isInHome(seat) || (isMember && !told.isReplay())) {
+            return accept(seat);
+        }
+        // A claim in a pool outside the group is skipped without asking that pool, so the home records the skip.
+        // Otherwise a retry would use the claim once the pool is back in the group.
+        List<Long> decision = List.of(told.isReplay() ? USED : SKIPPED);
+        return new TargetPins(ports.router())
+                .pin(group.entry().home(), CommandIds.after(~commandId), wish.idempotency(), decision, deadlineNanos)
+                .thenCompose(first -> first.get(0) == SKIPPED ? skip(seat, told.isReplay()) : reuse(seat, isMember));
+    }
+
+    private CompletableFuture<Granted> accept(Allocation seat) {
+        pinned = SeatCommand.Holding.of(seat);
+        return sits(seat);
+    }
+
+    private CompletableFuture<Granted> skip(Allocation seat, boolean isReplay) {
+        if (!isReplay) {
+            return drop(seat);
+        }
+        unpin(); // the claim may be in use again by now
+        return askHome(pools.get(0), () -> next(0));
+    }
+
+    private CompletableFuture<Granted> reuse(Allocation seat, boolean isMember) {
+        return isMember
+                ? accept(seat)
+                : failed(Problem.of(
+                        Reason.REQUEST_ID_REUSED,
+                        "request_id was used before for an allocation in pool %s, which has left group %s since",
+                        seat.poolId(),
+                        group.entry().id()));
+    }
+
+    private CompletableFuture<Granted> offer(PoolEntry pool, int index) {
+        return PoolGroupAccess.either(
+                ports.commands()
+                        .submit(
+                                pool.spec().id(),
+                                ports.ids().next(), // nobody is answered with it before it is claimed
+                                wish::unclaimed,
+                                deadlineNanos),
+                done -> claim(null, given(done)),
+                problem -> refused(problem, index));
+    }
+
+    private CompletableFuture<Granted> refused(Problem problem, int index) {
+        if (!NEXT.contains(problem.reason())) {
+            return changed(problem);
+        }
+        onlyDraining &= problem.reason() == Reason.POOL_DRAINING;
+        return next(index + 1);
+    }
+
+    private RuntimeException exhausted() {
+        return onlyDraining
+                ? Problem.of(
+                                Reason.POOL_DRAINING,
+                                "all pools of group %s are being emptied",
+                                group.entry().id())
+                        .exception()
+                : Problem.of(
+                                Reason.POOL_EXHAUSTED,
+                                "all %d pools of group %s are full",
+                                pools.size(),
+                                group.entry().id())
+                        .exception();
+    }
+
+    /** This node's list of the group's pools was an older one than the home has heard of. */
+    private CompletableFuture<Granted> changed(Problem problem) {
+        if (problem.reason() != Reason.POOL_CHANGED) {
+            return failed(problem);
+        }
+        return ports.again(group.entry(), deadlineNanos).thenCompose(found -> {
+            group = found;
+            choosePools();
+            homeAsked = false;
+            return look();
+        });
+    }
+
+    private static CompletableFuture<Granted> failed(Problem problem) {
+        return CompletableFuture.failedFuture(problem.exception());
+    }
+}

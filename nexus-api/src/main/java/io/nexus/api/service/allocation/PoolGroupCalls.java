@@ -1,0 +1,271 @@
+package io.nexus.api.service.allocation;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.TargetPins;
+import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.allocation.AllocationService.Released;
+import io.nexus.api.service.allocation.AllocationService.Renewed;
+import io.nexus.api.service.allocation.PoolGroupAccess.Found;
+import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.SeatCommand.KeepSeat;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls about allocations where a pool group stands for the pool. What is not an allocate finds the owner's seat, by
+ * this node's own store and else by the word of the group's home, and is about exactly that holding. Thread-safe, never
+ * blocks.
+ */
+final class PoolGroupCalls {
+    private static final byte[] NO_MAC = {};
+
+    private final PoolGroupAccess ports;
+
+    PoolGroupCalls(PoolGroupAccess ports) {
+        this.ports = ports;
+    }
+
+    CompletableFuture<Granted> give(GroupEntry group, AllocationSpec wish, long deadlineNanos) {
+        return PoolGroupAllocator.start(ports, group, wish, deadlineNanos);
+    }
+
+    /** What is to be done with the holding that is the owner's seat. */
+    private interface Deed {
+        /** @param isHome the seat's pool is in the group's home */
+        Command of(PoolEntry pool, Allocation seat, boolean isHome);
+    }
+
+    CompletableFuture<Renewed> renew(
+            GroupEntry group, Identity owner, Requests.Renew request, Ids ids, long deadlineNanos) {
+        int asked = RequestValidator.generation(request.generation());
+        Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
+        Deed deed = (pool, seat, isHome) -> new Command.Renew(
+                pool.instance(), owner, request.ttlSeconds(), asked == 0 ? seat.causalLength() : asked, attachment);
+        return apply(group, owner, ids, deed, deadlineNanos).thenApply(PoolGroupCalls::renewed);
+    }
+
+    CompletableFuture<Renewed> confirm(
+            GroupEntry group, Identity owner, Requests.Confirm request, Ids ids, long deadlineNanos) {
+        Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
+        Deed deed = (pool, seat, isHome) -> {
+            Prefix asked = named(request.ip(), pool, seat);
+            return isHome
+                    ? new Command.Confirm(
+                            pool.instance(), owner, asked, request.type(), request.ttlSeconds(), attachment)
+                    : new KeepSeat(
+                            pool.instance(),
+                            seat.causalLength(),
+                            false,
+                            0,
+                            false,
+                            owner,
+                            NO_MAC,
+                            request.type(),
+                            request.ttlSeconds(),
+                            attachment);
+        };
+        return apply(group, owner, ids, deed, deadlineNanos).thenApply(PoolGroupCalls::renewed);
+    }
+
+    /** A request that the caller named, repeated late, must not end what the owner was given since, in whatever pool. */
+    CompletableFuture<Released> end(
+            GroupEntry group,
+            Identity owner,
+            Requests.Release request,
+            boolean isDecline,
+            Ids commandIds,
+            long deadlineNanos) {
+        int asked = RequestValidator.generation(request.generation());
+        Deed deed = (pool, seat, isHome) -> {
+            Prefix prefix = named(request.ip(), pool, seat);
+            int generation = asked == 0 ? seat.causalLength() : asked;
+            return isDecline
+                    ? new Command.Decline(pool.instance(), owner, prefix, generation, request.gateway())
+                    : new Command.Release(pool.instance(), owner, prefix, generation, request.gateway());
+        };
+        return apply(group, owner, commandIds, deed, deadlineNanos)
+                .thenApply(all -> new Released(
+                        List.of(new AllocationView(all.outcome().allocations().get(0), all.pool())), all.token()));
+    }
+
+    /**
+     * The command ids of one call.
+     *
+     * @param deed of the command that changes the allocation
+     * @param seat of the question to the home; unused if the call has no request id
+     * @param isEnd a release or a decline: the segment remembers it by itself, and it never goes on without the home
+     */
+    record Ids(Idempotency idempotency, long deed, long seat, boolean isEnd) {}
+
+    private static Renewed renewed(PoolCommands.Done done) {
+        return new Renewed(new AllocationView(done.outcome().allocations().get(0), done.pool()), done.token());
+    }
+
+    /** The address that the caller named, which must be the seat's; null if it named none. */
+    private static @Nullable Prefix named(String ip, PoolEntry pool, Allocation seat) {
+        if (ip.isEmpty()) {
+            return null;
+        }
+        if (!seat.prefix().contains(RequestValidator.address(ip))) {
+            throw nothing(seat.owner(), "address " + ip).exception();
+        }
+        return RequestValidator.requested(ip, pool.spec());
+    }
+
+    /* --------------- finding the seat --------------- */
+
+    /** With a request id the home chooses the allocation and remembers it, so a retry cannot reach a later one. */
+    private CompletableFuture<PoolCommands.Done> apply(
+            GroupEntry group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
+        return ports.resolve(group, deadlineNanos)
+                .thenCompose(found -> ids.idempotency().requestId() == null
+                        ? atSeat(found, owner, ids, deed, deadlineNanos)
+                        : atToldSeat(found, owner, ids, deed, deadlineNanos, 1));
+    }
+
+    private CompletableFuture<PoolCommands.Done> atSeat(
+            Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
+        return ports.reader()
+                .known(group.entry(), owner)
+                .thenCompose(known -> atKnown(group, owner, known, ids, deed, deadlineNanos));
+    }
+
+    private CompletableFuture<PoolCommands.Done> atKnown(
+            Found group, Identity owner, PoolGroupReader.Known known, Ids ids, Deed deed, long deadlineNanos) {
+        Allocation first = known.claimed();
+        for (Allocation held : known.held()) {
+            PoolEntry pool = group.pool(held.instance());
+            first = pool != null && group.isHome(pool) ? held : first;
+        }
+        Allocation tried = first;
+        if (tried == null || group.pool(tried.instance()) == null) {
+            return atTold(group, owner, known, null, ids, deed, deadlineNanos, 1);
+        }
+        return PoolGroupAccess.either(
+                perform(group, tried, ids, deed, deadlineNanos),
+                CompletableFuture::completedFuture,
+                problem -> PoolGroupAccess.isGone(problem)
+                        ? atTold(group, owner, known, problem, ids, deed, deadlineNanos, 1)
+                        : CompletableFuture.failedFuture(problem.exception()));
+    }
+
+    /** By the word of the home; where that knows of none, what this node knows of what was given without the group. */
+    private CompletableFuture<PoolCommands.Done> atTold(
+            Found group,
+            Identity owner,
+            PoolGroupReader.Known known,
+            @Nullable Problem before,
+            Ids ids,
+            Deed deed,
+            long deadlineNanos,
+            int round) {
+        return PoolGroupAccess.either(
+                ports.seat(group, owner, deadlineNanos),
+                told -> {
+                    Allocation seat = told.seat()
+                            .orElseGet(() -> known.held().stream().findFirst().orElse(null));
+                    return seat == null || group.pool(seat.instance()) == null
+                            ? CompletableFuture.failedFuture((before == null
+                                            ? nothing(owner, group.entry().id())
+                                            : before)
+                                    .exception())
+                            : perform(group, seat, ids, deed, deadlineNanos);
+                },
+                problem -> problem.reason() == Reason.POOL_CHANGED && round < PoolGroupAccess.ROUNDS_MAX
+                        ? ports.again(group.entry(), deadlineNanos)
+                                .thenCompose(
+                                        now -> atTold(now, owner, known, before, ids, deed, deadlineNanos, round + 1))
+                        : CompletableFuture.failedFuture(problem.exception()));
+    }
+
+    /** By the word of the home, which remembers what it said to this request. */
+    private CompletableFuture<PoolCommands.Done> atToldSeat(
+            Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos, int round) {
+        Idempotency idempotency = ids.idempotency();
+        long questionDeadline = ids.isEnd() ? deadlineNanos : TargetPins.deadline(idempotency, deadlineNanos);
+        return PoolGroupAccess.either(
+                ports.seatOnce(group, owner, ids.seat(), idempotency, questionDeadline),
+                told -> usable(group, told, ids, deadlineNanos)
+                        .thenCompose(usable -> usable.map(seat -> perform(group, seat, ids, deed, deadlineNanos))
+                                .orElseGet(() -> atHeld(group, owner, ids, deed, deadlineNanos))),
+                problem -> {
+                    if (problem.reason() == Reason.POOL_CHANGED && round < PoolGroupAccess.ROUNDS_MAX) {
+                        return ports.again(group.entry(), deadlineNanos)
+                                .thenCompose(now -> atToldSeat(now, owner, ids, deed, deadlineNanos, round + 1));
+                    }
+                    return !ids.isEnd() && TargetPins.maySkip(idempotency, problem)
+                            ? atSeat(group, owner, ids, deed, deadlineNanos)
+                            : CompletableFuture.failedFuture(problem.exception());
+                });
+    }
+
+    /** A seat in a pool outside the group is skipped. A replay decides as its first attempt did, whatever the members are now. */
+    private CompletableFuture<Optional<Allocation>> usable(
+            Found group, PoolGroupAccess.Told told, Ids ids, long deadlineNanos) {
+        return told.isReplay() && told.seat().isPresent()
+                ? pinFirst(group, List.of(told.seat().get()), ids, deadlineNanos)
+                : CompletableFuture.completedFuture(told.seat().filter(seat -> group.pool(seat.instance()) != null));
+    }
+
+    /** Finds an allocation that was made without the group. The home pins the choice. */
+    private CompletableFuture<PoolCommands.Done> atHeld(
+            Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
+        return ports.reader()
+                .known(group.entry(), owner)
+                .thenApply(known -> known.held().stream()
+                        .filter(held -> group.pool(held.instance()) != null)
+                        .toList())
+                .thenCompose(held -> pinFirst(group, held, ids, deadlineNanos))
+                .thenCompose(pinned -> pinned.map(held -> perform(group, held, ids, deed, deadlineNanos))
+                        .orElseGet(() -> CompletableFuture.failedFuture(
+                                nothing(owner, group.entry().id()).exception())));
+    }
+
+    private CompletableFuture<Optional<Allocation>> pinFirst(
+            Found group, List<Allocation> held, Ids ids, long deadlineNanos) {
+        List<Long> first = held.stream().limit(1).map(TargetPins::key).toList();
+        return new TargetPins(ports.router())
+                .pin(group.entry().home(), CommandIds.after(ids.seat()), ids.idempotency(), first, deadlineNanos)
+                .thenApply(pinned -> held.stream()
+                        .filter(allocation -> pinned.contains(TargetPins.key(allocation)))
+                        .findFirst());
+    }
+
+    private CompletableFuture<PoolCommands.Done> perform(
+            Found group, Allocation seat, Ids ids, Deed deed, long deadlineNanos) {
+        PoolEntry pool = group.pool(seat.instance());
+        if (pool == null) {
+            return CompletableFuture.failedFuture(
+                    nothing(seat.owner(), group.entry().id()).exception());
+        }
+        Command command = deed.of(pool, seat, group.isHome(pool));
+        Idempotency idempotency = ids.idempotency();
+        // A call without a request id may try a second allocation, and the segment remembers its rejection of the
+        // first.
+        long commandId = idempotency.requestId() == null ? ports.ids().next() : ids.deed();
+        return ids.isEnd()
+                ? ports.commands().submit(pool.spec().id(), commandId, idempotency, found -> command, deadlineNanos)
+                : ports.commands()
+                        .submitOnce(pool.spec().id(), commandId, idempotency, found -> command, deadlineNanos);
+    }
+
+    private static Problem nothing(Identity owner, String where) {
+        return Problem.of(Reason.NO_SUCH_ALLOCATION, "%s holds nothing in %s", owner.subscriber(), where);
+    }
+}

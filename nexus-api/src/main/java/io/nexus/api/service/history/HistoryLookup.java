@@ -1,0 +1,136 @@
+package io.nexus.api.service.history;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.history.HistoryReader.Past;
+import io.nexus.api.service.lookup.LocalLookups;
+import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.lookup.Lookups.PastAnswer;
+import io.nexus.api.service.lookup.Lookups.PastQuestion;
+import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.service.read.PartialLookupResult.Part;
+import io.nexus.api.service.read.LookupQuery;
+import io.nexus.api.service.read.BarrierReader;
+import io.nexus.api.service.read.BarrierReader.Level;
+import io.nexus.api.service.read.LocalReplicas;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who had an address. This node's copies answer alone where they name somebody and nothing of that time can be missing in
+ * them; else they are read when they are level with their owners. Thread-safe, never blocks.
+ */
+public final class HistoryLookup {
+    private static final int META = 0;
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+    private final LocalLookups.Sources sources;
+    private final LocalReplicas copies;
+    private final BarrierReader level;
+    private final Executor executor;
+    private final HistoryReader reader;
+
+    /** @param executor reads the store and may block */
+    public HistoryLookup(LocalLookups.Sources sources, LocalReplicas copies, BarrierReader level, Executor executor) {
+        this.sources = sources;
+        this.copies = copies;
+        this.level = level;
+        this.executor = executor;
+        this.reader = new HistoryReader(sources.store());
+    }
+
+    public CompletableFuture<PastAnswer> ask(PastQuestion question, Demand demand, long deadlineNanos) {
+        return CompletableFuture.supplyAsync(() -> demand.strict() ? null : atHand(question), executor)
+                .thenCompose(found -> found != null
+                        ? CompletableFuture.completedFuture(found)
+                        : level.read(
+                                        LookupQuery.byAddress(question.space(), question.address()),
+                                        demand,
+                                        () -> concerned(question),
+                                        () -> read(question),
+                                        deadlineNanos)
+                                .thenApply(HistoryLookup::certain));
+    }
+
+    /** Null if an owner should be asked first. */
+    private @Nullable PastAnswer atHand(PastQuestion question) {
+        Set<Integer> concerned = concerned(question);
+        if (ReplicaFreshness.isCatalogueOld(sources.cluster())
+                || !concerned.stream().allMatch(segment -> hasAllBefore(segment, question.toMillis()))) {
+            return null;
+        }
+        List<Part> before = concerned.stream().map(copies::part).toList(); // the rows are at least of then
+        Past past = read(question);
+        long now = System.nanoTime();
+        return past.tenures().isEmpty()
+                ? null
+                : answer(past, before.stream().map(part -> part.asOf(now)).toList());
+    }
+
+    /** What a segment's log decides later, it stamps with no earlier time than the last step's. */
+    private boolean hasAllBefore(int segment, long millis) {
+        Position position = sources.store().segment(segment).position();
+        return copies.intact(segment) && position != null && position.clockMillis() >= millis;
+    }
+
+    private Past read(PastQuestion question) {
+        return reader.read(
+                sources.directory().everOverlapping(question.space(), question.address()),
+                question.address(),
+                question.fromMillis(),
+                question.toMillis());
+    }
+
+    /** Those of the pools that have or had the address, and those that may have had such a pool and never got here. */
+    private Set<Integer> concerned(PastQuestion question) {
+        Set<Integer> concerned = new TreeSet<>();
+        sources.directory()
+                .everOverlapping(question.space(), question.address())
+                .forEach(pool -> concerned.add(pool.segment()));
+        PoolEntry now = sources.directory().containing(question.space(), question.address());
+        if (now != null) {
+            concerned.add(now.segment());
+        }
+        ClusterView cluster = sources.cluster();
+        ClusterPlan plan = cluster.plan();
+        plan.segments()
+                .filter(segment -> !plan.isLone(segment) && cluster.stalenessMillis(segment) < 0)
+                .forEach(concerned::add);
+        return concerned.isEmpty() ? Set.of(META) : concerned;
+    }
+
+    /** That nobody had it is said only by copies that are level with their owners. */
+    private static PastAnswer certain(Level<Past> found) {
+        if (found.read().tenures().isEmpty() && !found.behind().isEmpty()) {
+            throw Problem.retry(
+                            Reason.OWNER_UNREACHABLE,
+                            RETRY_AFTER,
+                            "nobody is known here to have had it, and this node's copy of segment %d may be behind its"
+                                    + " owner: try again in a second, or ask another node",
+                            found.behind().iterator().next())
+                    .exception();
+        }
+        return answer(found.read(), found.asOf());
+    }
+
+    private static PastAnswer answer(Past past, List<AsOf> asOf) {
+        Set<Integer> read = past.segments().isEmpty() ? Set.of(META) : past.segments();
+        return new PastAnswer(
+                past.tenures(),
+                past.reservations(),
+                past.truncated(),
+                asOf.stream().filter(part -> read.contains(part.segment())).toList(),
+                past.knownFromMillis());
+    }
+}

@@ -1,0 +1,186 @@
+package io.nexus.api.service.lookup;
+
+import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.lookup.Lookups.Answer;
+import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.read.PartialLookupResult;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Ids;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lookups where the pool may be a group. What this node has in memory is answered if the caller sets no condition, as for
+ * a pool. Else each pool of the group is asked as if it had been named alone: what was found is answered also where another
+ * pool could not be asked; nothing only if all agree, and the catalogue's owner has no other list of them. Thread-safe, never
+ * blocks.
+ */
+public final class PoolGroupLookups {
+    private static final Set<Integer> CATALOGUE = Set.of(0);
+    private static final Demand OWNER = new Demand(null, 0, true);
+    /** How long the catalogue's owner is waited for where something was found. */
+    private static final long DOUBT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Lookups lookups;
+    private final PoolGroupFinder groups;
+
+    public PoolGroupLookups(Lookups lookups, PoolGroupFinder groups) {
+        this.lookups = lookups;
+        this.groups = groups;
+    }
+
+    /** @param poolId of a pool or a group; null: all */
+    public CompletableFuture<Answer> bySubscriber(
+            String subscriber, @Nullable String poolId, Demand demand, long deadlineNanos) {
+        CompletableFuture<Answer> answer = poolId == null || groups.isPool(poolId)
+                ? lookups.bySubscriber(subscriber, poolId, demand, deadlineNanos)
+                : new Search(subscriber, poolId, demand, deadlineNanos).answer();
+        return answer.thenApply(found -> ofBestSpelling(subscriber, found));
+    }
+
+    /** Segments and pools answer separately, so they may have matched different spellings of the id. */
+    private static Answer ofBestSpelling(String subscriber, Answer answer) {
+        List<Allocation> all = answer.allocations();
+        boolean isMixed = false;
+        for (int i = 1; i < all.size(); i++) {
+            isMixed |= !holder(all.get(i)).equals(holder(all.get(0)));
+        }
+        if (!isMixed) {
+            return answer;
+        }
+        List<String> spellings = Ids.spellings(subscriber);
+        String best = Collections.min(
+                all.stream().map(PoolGroupLookups::holder).toList(), Comparator.comparingInt(spellings::indexOf));
+        return new Answer(
+                all.stream()
+                        .filter(allocation -> holder(allocation).equals(best))
+                        .toList(),
+                answer.asOf());
+    }
+
+    private static String holder(Allocation allocation) {
+        return allocation.owner().subscriber();
+    }
+
+    /** By an id that is a group's, or that this node does not know. */
+    private final class Search {
+        private final String subscriber;
+        private final String id;
+        private final Demand demand;
+        private final long deadlineNanos;
+
+        private Search(String subscriber, String id, Demand demand, long deadlineNanos) {
+            this.subscriber = subscriber;
+            this.id = id;
+            this.demand = demand;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        private CompletableFuture<Answer> answer() {
+            GroupEntry group = groups.here(id);
+            Token token = demand.token();
+            return group == null || token == null || groups.isIn(group, token.stream())
+                    ? answer(group)
+                    // The write may be in a pool that came to the group since.
+                    : lookups.level(demand, () -> CATALOGUE, deadlineNanos)
+                            .thenCompose(level -> answer(groups.here(id)));
+        }
+
+        private CompletableFuture<Answer> answer(@Nullable GroupEntry group) {
+            return look(group)
+                    .thenCompose(answer -> answer.allocations().isEmpty() || demand.owner()
+                            ? ofAllPools(group, answer)
+                            : CompletableFuture.completedFuture(answer));
+        }
+
+        private CompletableFuture<Answer> look(@Nullable GroupEntry group) {
+            return group == null
+                    ? lookups.bySubscriber(subscriber, id, demand, deadlineNanos)
+                    : inGroup(group, subscriber, demand, deadlineNanos);
+        }
+
+        /** Looks again if this node's list of the group's pools was an old one. */
+        private CompletableFuture<Answer> ofAllPools(@Nullable GroupEntry group, Answer answer) {
+            boolean foundAny = !answer.allocations().isEmpty();
+            long now = System.nanoTime();
+            long until = now + Math.min(deadlineNanos - now, foundAny ? DOUBT_NANOS : Long.MAX_VALUE);
+            CompletableFuture<Answer> sure = lookups.level(OWNER, () -> CATALOGUE, until)
+                    .thenCompose(level -> {
+                        GroupEntry latest = groups.here(id);
+                        return Objects.equals(latest, group) ? CompletableFuture.completedFuture(answer) : look(latest);
+                    });
+            return foundAny ? sure.exceptionally(failure -> answer) : sure;
+        }
+    }
+
+    private CompletableFuture<Answer> inGroup(GroupEntry group, String subscriber, Demand demand, long deadlineNanos) {
+        Optional<Answer> atHand =
+                demand.equals(Demand.LOCAL) ? lookups.atHand(subscriber, group.pools()) : Optional.empty();
+        // What is only offered may not be what the subscriber sits on.
+        return atHand.filter(answer -> isAnyMoreThanOffered(answer.allocations()))
+                .map(answer ->
+                        CompletableFuture.completedFuture(new Answer(shown(answer.allocations()), answer.asOf())))
+                .orElseGet(() -> CompletableFuture.completedFuture(group)
+                        .thenComposeAsync(all -> ofEach(all, subscriber, demand, deadlineNanos), lookups::together));
+    }
+
+    private CompletableFuture<Answer> ofEach(GroupEntry group, String subscriber, Demand demand, long deadlineNanos) {
+        List<CompletableFuture<Answer>> asked = group.pools().stream()
+                .map(pool -> lookups.bySubscriber(subscriber, pool, demand, deadlineNanos))
+                .toList();
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+                .handle((done, thrown) -> together(asked))
+                .thenCompose(Function.identity());
+    }
+
+    private static CompletableFuture<Answer> together(List<CompletableFuture<Answer>> asked) {
+        List<Allocation> found = new ArrayList<>();
+        Map<Integer, AsOf> asOf = new TreeMap<>();
+        CompletableFuture<Answer> failed = null;
+        for (CompletableFuture<Answer> each : asked) {
+            if (each.isCompletedExceptionally()) {
+                failed = each;
+                continue;
+            }
+            found.addAll(each.join().allocations());
+            each.join().asOf().forEach(part -> asOf.merge(part.segment(), part, PoolGroupLookups::older));
+        }
+        return found.isEmpty() && failed != null
+                ? failed
+                : CompletableFuture.completedFuture(new Answer(shown(found), List.copyOf(asOf.values())));
+    }
+
+    private static boolean isAnyMoreThanOffered(List<Allocation> found) {
+        return found.stream().anyMatch(allocation -> !allocation.stage().isOffer());
+    }
+
+    /** Offers only where there is nothing more. */
+    private static List<Allocation> shown(List<Allocation> found) {
+        boolean isMore = isAnyMoreThanOffered(found);
+        return found.stream()
+                .filter(allocation -> !isMore || !allocation.stage().isOffer())
+                .sorted(PartialLookupResult.SHOWN_ORDER)
+                .toList();
+    }
+
+    /** What is told is true of all that was read. */
+    private static AsOf older(AsOf one, AsOf other) {
+        boolean isOneOlder = one.stalenessMillis() < 0
+                || (other.stalenessMillis() >= 0 && one.stalenessMillis() > other.stalenessMillis());
+        return isOneOlder ? one : other;
+    }
+}

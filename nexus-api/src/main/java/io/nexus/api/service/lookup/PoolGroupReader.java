@@ -1,0 +1,95 @@
+package io.nexus.api.service.lookup;
+
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.SeatKeys;
+import io.nexus.statemachine.rows.SeatRow;
+import io.nexus.statemachine.rows.SubscriberHash;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.NodeStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this node's store knows of an owner in a pool group: where to look first. It may lag, so nothing is refused or
+ * given on its word alone. Thread-safe.
+ */
+public final class PoolGroupReader {
+    private final NodeStore store;
+    private final PoolDirectory directory;
+    private final Executor executor;
+
+    /** @param executor may block on disk */
+    public PoolGroupReader(NodeStore store, PoolDirectory directory, Executor executor) {
+        this.store = store;
+        this.directory = directory;
+        this.executor = executor;
+    }
+
+    /**
+     * Of one owner in one group.
+     *
+     * @param claimed its seat in another segment than the home, as the home has it; null: none
+     * @param held what it has in pools of the group, offers aside
+     * @param rights pools of the group in which it has nothing but may come back to something
+     */
+    public record Known(@Nullable Allocation claimed, List<Allocation> held, List<PoolEntry> rights) {}
+
+    public CompletableFuture<Known> known(GroupEntry group, Identity owner) {
+        return CompletableFuture.supplyAsync(() -> read(group, owner), executor);
+    }
+
+    /** The subscriber's allocations and rights to return in all pools. */
+    public CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    List<StoredUnit> units = new ArrayList<>();
+                    store.holdings(SubscriberHash.of(subscriber), (segment, key, value) -> {
+                        UnitRow row = UnitRow.decode(value);
+                        PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+                        if (pool != null && row.owner().subscriber().equals(subscriber)) {
+                            units.add(new StoredUnit(pool, RowKeys.unit(key), row));
+                        }
+                    });
+                    return units;
+                },
+                executor);
+    }
+
+    public PoolDirectory directory() {
+        return directory;
+    }
+
+    private Known read(GroupEntry group, Identity owner) {
+        List<Allocation> held = new ArrayList<>();
+        List<PoolEntry> rights = new ArrayList<>();
+        store.holdings(SubscriberHash.of(owner.subscriber()), (segment, key, value) -> {
+            UnitRow row = UnitRow.decode(value);
+            PoolEntry pool = directory.byInstance(RowKeys.instance(key));
+            if (pool == null
+                    || !row.owner().equals(owner)
+                    || !group.pools().contains(pool.spec().id())) {
+                return;
+            }
+            if (row instanceof AllocationRow allocation && !allocation.stage().isOffer()) {
+                held.add(allocation.toAllocation(pool, RowKeys.unit(key)));
+            } else if (row instanceof FormerRow former && former.kind().isForItsOwner()) {
+                rights.add(pool);
+            }
+        });
+        rights.removeIf(pool -> held.stream().anyMatch(allocation -> allocation.instance() == pool.instance()));
+        byte[] seat = store.segment(group.home()).get(SeatKeys.seat(group.instance(), owner));
+        Allocation claimed = seat == null ? null : SeatRow.decode(seat).claimed();
+        return new Known(claimed != null && claimed.owner().equals(owner) ? claimed : null, held, rights);
+    }
+}

@@ -1,0 +1,131 @@
+package io.nexus.api.service.pool;
+
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.Requests;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Parsed;
+import io.nexus.statemachine.model.PoolRange;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Works out a pool's addresses from the {@code cidr} and {@code range} fields of a request. A range may stand in either
+ * field; next to a range, {@code cidr} names the subnet. Invalid input throws a {@code ProblemException}. Pure.
+ */
+final class PoolAddressParser {
+    private PoolAddressParser() {}
+
+    /**
+     * The addresses of a pool.
+     *
+     * @param cidr all of a CIDR pool, or the subnet of a range pool
+     * @param range null for a CIDR pool
+     * @param shrinksTo the part that a CIDR pool shrinks to, if any; a range holds its own
+     */
+    record Addresses(
+            Prefix cidr,
+            @Nullable PoolRange range,
+            @Nullable Prefix shrinksTo) {
+        static Addresses of(PoolRange range) {
+            return new Addresses(range.subnet(), range, null);
+        }
+
+        PoolSpec applyTo(PoolSpec spec) {
+            return range != null ? spec.withRange(range) : spec.shrinkingTo(shrinksTo);
+        }
+    }
+
+    static Addresses ofNewPool(Requests.NewPool pool) {
+        AddressRange range = range(pool.cidr(), pool.options().range(), pool.prefixLength());
+        if (range == null) {
+            return new Addresses(prefix(pool.cidr()), null, null);
+        }
+        Parsed<Prefix> gateway = AddressText.parseAddress(pool.gateway());
+        Prefix subnet = namedSubnet(pool.cidr(), range);
+        return Addresses.of(PoolRange.of(
+                range,
+                subnet != null ? subnet : PoolRange.defaultSubnet(range, gateway.isOk() ? gateway.get() : null)));
+    }
+
+    /**
+     * The addresses after an update. On a range pool, a CIDR alone changes only the subnet, so a client that knows no ranges
+     * can write back what it has read. An empty {@code range} makes the pool own its whole subnet.
+     */
+    static Addresses ofChangedPool(PoolSpec now, Requests.PoolChange change) {
+        Set<String> fields = change.fields();
+        boolean hasCidr = fields.contains("cidr");
+        boolean hasRange = fields.contains("range");
+        String cidr = hasCidr ? change.body().cidr() : "";
+        AddressRange wanted = range(cidr, hasRange ? change.body().options().range() : "", now.unitLength());
+        if (wanted != null) {
+            return resized(now, wanted, cidr);
+        }
+        PoolRange range = now.range();
+        if (range == null) {
+            return hasCidr
+                    ? resized(now, prefix(cidr))
+                    : new Addresses(now.cidr(), null, now.extent().shrinksTo());
+        }
+        Prefix subnet = hasCidr ? prefix(cidr) : range.subnet();
+        requireInside(range.addresses(), subnet);
+        return hasRange
+                ? new Addresses(subnet, null, null)
+                : Addresses.of(new PoolRange(range.addresses(), subnet, range.addresses(), range.shrinksTo()));
+    }
+
+    private static Addresses resized(PoolSpec now, Prefix wanted) {
+        boolean shrinks = now.cidr().contains(wanted) && !now.cidr().equals(wanted);
+        return shrinks ? new Addresses(now.cidr(), null, wanted) : new Addresses(wanted, null, null);
+    }
+
+    /** Unless the request names a subnet, the pool keeps its own and widens it as far as the range needs. */
+    private static Addresses resized(PoolSpec now, AddressRange wanted, String cidr) {
+        if (wanted.first().family() != now.cidr().family()) {
+            throw RequestValidator.wrong("range", "%s is not of the pool's address family", wanted.firstToLast());
+        }
+        boolean shrinks = now.addresses().contains(wanted) && !now.addresses().equals(wanted);
+        AddressRange owned = shrinks ? now.addresses() : wanted;
+        Prefix named = namedSubnet(cidr, owned);
+        Prefix subnet = named != null ? named : now.subnet().commonPrefix(owned.coveringPrefix());
+        return Addresses.of(new PoolRange(owned, subnet, owned, shrinks ? wanted : null));
+    }
+
+    /** Null if neither field holds a range. */
+    private static @Nullable AddressRange range(String cidr, String range, int prefixLength) {
+        if (!PoolRange.isRange(cidr)) {
+            return range.isEmpty() ? null : RequestValidator.value("range", PoolRange.parse(range, prefixLength));
+        }
+        AddressRange inCidr = RequestValidator.value("cidr", PoolRange.parse(cidr, prefixLength));
+        if (!range.isEmpty()) {
+            throw RequestValidator.wrong("cidr", "must be the subnet, such as 10.0.0.0/24, when range is given too");
+        }
+        return inCidr;
+    }
+
+    private static @Nullable Prefix namedSubnet(String cidr, AddressRange range) {
+        if (cidr.isEmpty() || PoolRange.isRange(cidr)) {
+            return null;
+        }
+        Prefix subnet = prefix(cidr);
+        requireInside(range, subnet);
+        return subnet;
+    }
+
+    private static void requireInside(AddressRange range, Prefix subnet) {
+        if (!range.isInside(subnet)) {
+            throw RequestValidator.wrong(
+                    "cidr",
+                    "%s does not contain the pool's range %s: the cidr of a range pool is its subnet, and range sets its"
+                            + " addresses",
+                    subnet,
+                    range.firstToLast());
+        }
+    }
+
+    private static Prefix prefix(String cidr) {
+        return RequestValidator.value("cidr", AddressText.parsePrefix(cidr));
+    }
+}

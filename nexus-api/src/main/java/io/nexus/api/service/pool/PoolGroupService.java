@@ -1,0 +1,239 @@
+package io.nexus.api.service.pool;
+
+import static io.nexus.api.service.allocation.AllocationService.guarded;
+
+import io.nexus.api.error.Problem;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.CommandResult;
+import io.nexus.api.service.CatalogueCalls;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.directory.CatalogueDirectory;
+import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.CatalogueCommand;
+import io.nexus.statemachine.command.CatalogueCommand.CreateGroup;
+import io.nexus.statemachine.command.CatalogueCommand.RemoveGroup;
+import io.nexus.statemachine.command.CatalogueCommand.UpdateGroup;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Pool groups: the catalogue (meta group) says which exist. Thread-safe, never blocks; futures fail with ProblemException. */
+public final class PoolGroupService {
+    private static final int META = 0;
+
+    private final CatalogueDirectory directory;
+    private final PoolDirectory pools;
+    private final ReplicaFreshness ages;
+    private final PoolGroupFinder finder;
+    private final CatalogueCalls catalogue;
+
+    /** @param ages of the copies that groups and their pools are read from */
+    public PoolGroupService(
+            CatalogueDirectory directory,
+            PoolDirectory pools,
+            ReplicaFreshness ages,
+            PoolGroupFinder finder,
+            CommandRouter router,
+            CommandIds ids) {
+        this.directory = directory;
+        this.pools = pools;
+        this.ages = ages;
+        this.finder = finder;
+        this.catalogue = new CatalogueCalls(router, ids);
+    }
+
+    /**
+     * A group as this node sees it.
+     *
+     * @param size of its pools together, as far as this node knows them
+     * @param allocated the same
+     */
+    public record GroupView(GroupEntry entry, long size, long allocated) {
+        /** 0 to 1. */
+        public double utilization() {
+            return size == 0 ? 0 : (double) allocated / size;
+        }
+    }
+
+    /**
+     * What a create or an update did.
+     *
+     * @param changed false: it was so already
+     * @param token of the catalogue, where the group is so from then on
+     */
+    public record Written(GroupView group, boolean changed, Token token) {}
+
+    /** @param asOf of the catalogue and of the segments of their pools */
+    public record GroupsSeen(List<GroupView> groups, List<AsOf> asOf) {}
+
+    public CompletableFuture<Written> create(String id, List<String> poolIds, long deadlineNanos) {
+        return create(id, poolIds, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Written> create(
+            String id, List<String> poolIds, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> {
+            RequestValidator.pool("id", id);
+            poolIds.forEach(pool -> RequestValidator.pool("pools", pool));
+            return catalogue
+                    .call("create group", id, idempotency, deadlineNanos, poolIds)
+                    .submit(new CreateGroup(id, poolIds))
+                    .thenApply(this::written);
+        });
+    }
+
+    /** @param revision of the group that the change was made from; -1: whatever it is */
+    public CompletableFuture<Written> update(String id, List<String> poolIds, int revision, long deadlineNanos) {
+        return update(id, poolIds, revision, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Written> update(
+            String id, List<String> poolIds, int revision, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> {
+            poolIds.forEach(pool -> RequestValidator.pool("pools", pool));
+            return existing("group to update", id, idempotency, deadlineNanos)
+                    .thenCompose(group -> catalogue
+                            .call("update group", id, idempotency, deadlineNanos, poolIds, revision)
+                            .submit(new UpdateGroup(group.instance(), revision, poolIds)))
+                    .thenApply(this::written);
+        });
+    }
+
+    /**
+     * What its subscribers have they keep: it is the pools'.
+     *
+     * @return token of the catalogue, where the group is not any more from then on
+     */
+    public CompletableFuture<Token> delete(String id, long deadlineNanos) {
+        return delete(id, Idempotency.NONE, deadlineNanos);
+    }
+
+    public CompletableFuture<Token> delete(String id, Idempotency idempotency, long deadlineNanos) {
+        return guarded(() -> existing("group to delete", id, idempotency, deadlineNanos)
+                .thenCompose(group -> catalogue
+                        .call("delete group", id, idempotency, deadlineNanos)
+                        .submit(new RemoveGroup(group.instance())))
+                .thenApply(decided -> {
+                    PoolCommands.accepted(decided);
+                    if (!PoolCommands.isReplay(decided)) {
+                        finder.keep(id, Optional.empty());
+                    }
+                    return decided.token();
+                }));
+    }
+
+    public CompletableFuture<GroupView> get(String id, long deadlineNanos) {
+        return guarded(() -> {
+            RequestValidator.pool("id", id);
+            return finder.find(id, deadlineNanos).thenApply(group -> view(group.orElseThrow(() -> noSuchGroup(id))));
+        });
+    }
+
+    /** One group, as fresh as a caller wants it; fails with NO_SUCH_POOL. */
+    public CompletableFuture<GroupsSeen> get(String id, Requests.Freshness freshness, long deadlineNanos) {
+        if (freshness.equals(Requests.Freshness.ANY)) {
+            Map<Integer, AsOf> before = ages.now();
+            return get(id, deadlineNanos).thenApply(group -> seen(before, List.of(group)));
+        }
+        return guarded(() -> {
+            RequestValidator.pool("id", id);
+            return ages.once(freshness, true, () -> segments(directory.group(id)), deadlineNanos)
+                    .thenApply(copies -> {
+                        Map<Integer, AsOf> before = copies.now();
+                        GroupEntry group = directory.group(id);
+                        if (group == null) {
+                            throw noSuchGroup(id);
+                        }
+                        return seen(before, List.of(view(group)));
+                    });
+        });
+    }
+
+    /** All, by id. */
+    public CompletableFuture<GroupsSeen> list(Requests.Freshness freshness, long deadlineNanos) {
+        return ages.once(freshness, true, () -> segments(directory.groups()), deadlineNanos)
+                .thenApply(copies -> seen(
+                        copies.now(),
+                        directory.groups().stream().map(this::view).toList()));
+    }
+
+    private GroupsSeen seen(Map<Integer, AsOf> before, List<GroupView> groups) {
+        return new GroupsSeen(
+                groups,
+                ReplicaFreshness.pick(
+                        before, segments(groups.stream().map(GroupView::entry).toList())));
+    }
+
+    /** As in {@link Lookups#level}. */
+    private Set<Integer> segments(@Nullable GroupEntry group) {
+        return group == null ? Set.of() : segments(List.of(group));
+    }
+
+    /** The catalogue, and where their pools are. */
+    private Set<Integer> segments(List<GroupEntry> groups) {
+        Set<Integer> segments = new TreeSet<>(Set.of(META));
+        groups.stream()
+                .flatMap(group -> group.pools().stream())
+                .map(pools::byId)
+                .filter(Objects::nonNull)
+                .forEach(pool -> segments.add(pool.segment()));
+        return segments;
+    }
+
+    /** The catalogue remembers which instance the first attempt found, so a retry never changes a later group of the same id. */
+    private CompletableFuture<GroupEntry> existing(
+            String kind, String id, Idempotency idempotency, long deadlineNanos) {
+        return catalogue
+                .call(kind, RequestValidator.pool("id", id), idempotency, deadlineNanos)
+                .submit(new CatalogueCommand.FindGroup(id))
+                .thenApply(found -> {
+                    if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
+                            && rejected.reason() == Reason.NO_SUCH_POOL) {
+                        throw noSuchGroup(id);
+                    }
+                    return ((Outcome.GroupAccepted) PoolCommands.accepted(found)).group();
+                });
+    }
+
+    private Written written(CommandResult decided) {
+        Outcome.GroupAccepted accepted = (Outcome.GroupAccepted) PoolCommands.accepted(decided);
+        if (!PoolCommands.isReplay(decided)) {
+            finder.keep(accepted.group().id(), Optional.of(accepted.group()));
+        }
+        return new Written(view(accepted.group()), accepted.changed(), decided.token());
+    }
+
+    private GroupView view(GroupEntry group) {
+        long size = 0;
+        long allocated = 0;
+        for (String id : group.pools()) {
+            PoolEntry pool = pools.byId(id);
+            PoolUse use = pool == null ? null : pools.use(pool.instance());
+            size += use == null ? 0 : use.size();
+            allocated += use == null ? 0 : use.allocated();
+        }
+        return new GroupView(group, size, allocated);
+    }
+
+    private static RuntimeException noSuchGroup(String id) {
+        return new Problem(Reason.NO_SUCH_POOL, "there is no group " + id, "id", null).exception();
+    }
+}

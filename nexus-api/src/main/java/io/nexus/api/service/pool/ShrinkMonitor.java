@@ -1,0 +1,90 @@
+package io.nexus.api.service.pool;
+
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.storage.NodeStore;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after pools that shrink. On the node that owns a pool's segment it has the shrinking ended once nobody has anything
+ * in what the pool gives up; on every node it finds out until when somebody may. One thread of its own; blocks on disk.
+ */
+public final class ShrinkMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ShrinkMonitor.class);
+    private static final long PAUSE_SECONDS = 2;
+    private static final long DEADLINE_SECONDS = 10;
+    private static final long READ_PAUSE_SECONDS = 10;
+
+    private final NodeStore store;
+    private final PoolDirectory directory;
+    private final RaftGroupView groups;
+    private final PoolShrinking shrinking;
+    private final ShrinkLeaseTracker leaving;
+    private final String selfId;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "shrink-watch"));
+
+    /** @param leaving where it writes down what it finds out */
+    public ShrinkMonitor(
+            NodeStore store,
+            PoolDirectory directory,
+            RaftGroupView groups,
+            PoolShrinking shrinking,
+            ShrinkLeaseTracker leaving,
+            String selfId) {
+        this.store = store;
+        this.directory = directory;
+        this.groups = groups;
+        this.shrinking = shrinking;
+        this.leaving = leaving;
+        this.selfId = selfId;
+    }
+
+    public void start() {
+        ScheduledFuture<?> unused =
+                thread.scheduleWithFixedDelay(this::look, PAUSE_SECONDS, PAUSE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void look() {
+        try {
+            List<PoolEntry> pools = directory.all().stream()
+                    .filter(pool -> pool.spec().extent().shrinksTo() != null)
+                    .toList();
+            leaving.keep(pools.stream().map(PoolEntry::instance).toList());
+            pools.forEach(this::look);
+        } catch (RuntimeException e) {
+            LOG.atWarn().setCause(e).log("pools that shrink were not looked at: the next round will");
+        }
+    }
+
+    private void look(PoolEntry pool) {
+        PoolUse use = directory.use(pool.instance());
+        if (use != null && use.leaving() > 0) {
+            leaving.look(store, pool, TimeUnit.SECONDS.toNanos(READ_PAUSE_SECONDS));
+        } else if (selfId.equals(groups.owner(pool.segment()))) {
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
+            CompletableFuture<Boolean> unused = shrinking.end(pool, deadline).whenComplete((done, thrown) -> {
+                if (thrown == null && done) {
+                    LOG.atInfo()
+                            .addKeyValue("pool", pool.spec().id())
+                            .addKeyValue("cidr", pool.spec().stayingText())
+                            .log("a pool has shrunk");
+                }
+            });
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,74 @@
+package io.nexus.api.service.pool;
+
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.StorePoolDirectory;
+import io.nexus.statemachine.model.PoolEntry;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells of thresholds that were crossed: counted on every node, logged by the owner of the pool's segment. That it was
+ * crossed is decided in the segment's log; the log line is lost if the owner ends in just that moment, the change in the
+ * watch stream is not. Called by the streams' writers; never blocks.
+ */
+public final class UtilizationAlerts implements StorePoolDirectory.CrossingListener {
+    private static final Logger LOG = LoggerFactory.getLogger(UtilizationAlerts.class);
+    /** Those that are full first. */
+    private static final int FORECASTS_MAX = 100;
+
+    private final Meters meters;
+    private final RaftGroupView groups;
+    private final String selfId;
+
+    public UtilizationAlerts(Meters meters, RaftGroupView groups, String selfId) {
+        this.meters = meters;
+        this.groups = groups;
+        this.selfId = selfId;
+    }
+
+    /** The gauges of thresholds and forecasts. */
+    public void register(PoolDirectory pools) {
+        meters.family(MetricNames.POOL_THRESHOLD, samples -> {
+            for (PoolEntry entry : pools.all()) {
+                PoolUse use = pools.use(entry.instance());
+                if (use != null && !entry.spec().terms().thresholds().percents().isEmpty()) {
+                    samples.add(use.crossed() / 100.0, "pool", entry.spec().id());
+                }
+            }
+        });
+        meters.family(MetricNames.POOL_FULL, samples -> {
+            List<Map.Entry<String, Long>> soonest = pools.all().stream()
+                    .map(entry -> Map.entry(
+                            entry.spec().id(), pools.forecast(entry.instance()).secondsToFull()))
+                    .filter(forecast -> forecast.getValue() >= 0)
+                    .sorted(Comparator.comparing(Map.Entry::getValue))
+                    .limit(FORECASTS_MAX)
+                    .toList();
+            soonest.forEach(forecast -> samples.add((double) forecast.getValue(), "pool", forecast.getKey()));
+        });
+    }
+
+    @Override
+    public void crossed(PoolEntry pool, int from, int to, PoolUse use) {
+        String direction = to > from ? "up" : "down";
+        meters.counter(MetricNames.POOL_CROSSINGS, "pool", pool.spec().id(), "direction", direction)
+                .inc();
+        if (!selfId.equals(groups.owner(pool.segment()))) {
+            return;
+        }
+        LOG.atWarn()
+                .addKeyValue("pool", pool.spec().id())
+                .addKeyValue("direction", direction)
+                .addKeyValue("threshold", to > from ? to : from)
+                .addKeyValue("allocated", use.allocated())
+                .addKeyValue("size", use.size())
+                .log(to > from ? "a pool fills: it crossed a threshold" : "a pool is below a threshold again");
+    }
+}

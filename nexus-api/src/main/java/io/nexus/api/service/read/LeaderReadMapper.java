@@ -1,0 +1,98 @@
+package io.nexus.api.service.read;
+
+import com.google.protobuf.ByteString;
+import io.nexus.api.peer.v1.OwnerAnswer;
+import io.nexus.api.peer.v1.OwnerQuestion;
+import io.nexus.crdt.Branches.Coverage;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.codec.AllocationCodec;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Prefix;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Between the messages of the owner's reads and values. Stateless. */
+final class LeaderReadMapper {
+    private LeaderReadMapper() {}
+
+    static void put(LookupQuery inquiry, OwnerQuestion.Builder request) {
+        String subscriber = inquiry.subscriber();
+        String space = inquiry.space();
+        Prefix address = inquiry.address();
+        String poolId = inquiry.poolId();
+        Token token = inquiry.token();
+        if (subscriber != null) {
+            request.setSubscriber(subscriber).setAnySpelling(inquiry.anySpelling());
+        }
+        if (poolId != null) {
+            request.setPoolId(poolId);
+        }
+        if (token != null) {
+            request.setToken(token.encode());
+        }
+        if (space != null && address != null) {
+            request.setSpace(space).setAddress(bytes(address)).setPrefixLength(address.length());
+        }
+    }
+
+    /** @throws IllegalArgumentException if it asks for what is no address */
+    static LookupQuery inquiry(OwnerQuestion request) {
+        return subject(request).reflecting(Token.decode(request.getToken()).orElse(null));
+    }
+
+    private static LookupQuery subject(OwnerQuestion request) {
+        ByteString address = request.getAddress();
+        if (!address.isEmpty()) {
+            return LookupQuery.byAddress(request.getSpace(), prefix(address, request.getPrefixLength()));
+        }
+        if (request.getSubscriber().isEmpty()) {
+            return LookupQuery.POSITION;
+        }
+        String poolId = request.getPoolId().isEmpty() ? null : request.getPoolId();
+        return request.getAnySpelling()
+                ? LookupQuery.byAnySpelling(request.getSubscriber(), poolId)
+                : LookupQuery.bySubscriber(request.getSubscriber(), poolId);
+    }
+
+    static List<Allocation> allocations(OwnerAnswer answer) {
+        return answer.getAllocationsList().stream()
+                .map(bytes -> AllocationCodec.decode(bytes.asReadOnlyByteBuffer()))
+                .toList();
+    }
+
+    static OwnerAnswer.Coverage coverage(Coverage coverage) {
+        return switch (coverage) {
+            case SATISFIED -> OwnerAnswer.Coverage.SATISFIED;
+            case NOT_YET -> OwnerAnswer.Coverage.NOT_YET;
+            case LOST -> OwnerAnswer.Coverage.LOST;
+        };
+    }
+
+    static Coverage coverage(OwnerAnswer.Coverage coverage) {
+        return switch (coverage) {
+            case SATISFIED -> Coverage.SATISFIED;
+            case LOST -> Coverage.LOST;
+            case NOT_YET, UNRECOGNIZED -> Coverage.NOT_YET;
+        };
+    }
+
+    private static ByteString bytes(Prefix address) {
+        ByteBuffer bytes = ByteBuffer.allocate(address.family().bits() / 8);
+        if (address.family() == Family.IPV4) {
+            bytes.putInt((int) address.lo());
+        } else {
+            bytes.putLong(address.hi()).putLong(address.lo());
+        }
+        return ByteString.copyFrom(bytes.flip());
+    }
+
+    private static Prefix prefix(ByteString address, int length) {
+        ByteBuffer bytes = address.asReadOnlyByteBuffer();
+        return switch (address.size()) {
+            case 4 -> new Prefix(Family.IPV4, 0, bytes.getInt() & 0xffff_ffffL, length);
+            case 16 -> new Prefix(Family.IPV6, bytes.getLong(), bytes.getLong(), length);
+            default -> throw new IllegalArgumentException("an address of " + address.size() + " bytes");
+        };
+    }
+}

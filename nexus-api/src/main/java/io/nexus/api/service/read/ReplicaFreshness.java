@@ -1,0 +1,138 @@
+package io.nexus.api.service.read;
+
+import static io.nexus.api.service.allocation.AllocationService.guarded;
+
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.error.Problem;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.RaftGroupView.GroupState;
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.Requests;
+import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.lookup.Lookups.Role;
+import io.nexus.api.service.pool.PoolService.PoolView;
+import io.nexus.crdt.Position;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.storage.NodeStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * How far this node's copies of the segments are and how old at most, for answers that are read from many rows.
+ * Thread-safe, never blocks.
+ *
+ * @param level since when copies are known to have everything that their owners had, by this node's nanoTime
+ */
+public record ReplicaFreshness(
+        NodeStore store, ClusterView cluster, RaftGroupView groups, Lookups lookups, Map<Integer, Long> level) {
+    private static final int CATALOGUE = 0;
+    /** Pools, ISPs and segments are made seldom, a few times in a cluster's life. */
+    private static final long CATALOGUE_AGE_MILLIS = 3_000;
+
+    /** As old as the heartbeats say. */
+    public ReplicaFreshness(NodeStore store, ClusterView cluster, RaftGroupView groups, Lookups lookups) {
+        this(store, cluster, groups, lookups, Map.of());
+    }
+
+    /**
+     * The same copies once they are as fresh as a caller wants them.
+     *
+     * @param isKnown false: a pool or a group is named that this node does not know
+     * @param segments as in {@link Lookups#level}; not asked for where the copies will do as they are
+     */
+    public CompletableFuture<ReplicaFreshness> once(
+            Requests.Freshness freshness, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
+        return guarded(() -> once(RequestValidator.demand(freshness), isKnown, segments, deadlineNanos));
+    }
+
+    /** The same for what is in the catalogue alone: a write elsewhere is of no consequence there. */
+    public CompletableFuture<ReplicaFreshness> catalogueOnce(Requests.Freshness freshness, long deadlineNanos) {
+        return guarded(() -> {
+            Demand demand = RequestValidator.demand(freshness);
+            ConsistencyTokenValidator.requireSegment(demand.token(), cluster.plan());
+            return once(demand.in(CATALOGUE), true, () -> Set.of(CATALOGUE), deadlineNanos);
+        });
+    }
+
+    private CompletableFuture<ReplicaFreshness> once(
+            Demand demand, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
+        return !demand.strict() && isKnown
+                ? CompletableFuture.completedFuture(this)
+                : lookups.level(demand, segments, deadlineNanos)
+                        .thenApply(since -> new ReplicaFreshness(store, cluster, groups, lookups, since));
+    }
+
+    /** There may be something in the catalogue that this node has not heard of. */
+    public static boolean isCatalogueOld(ClusterView cluster) {
+        long age = cluster.stalenessMillis(CATALOGUE);
+        return age < 0 || age > CATALOGUE_AGE_MILLIS;
+    }
+
+    /** To be called before a final answer that rests on something not being there: another node may know it. */
+    public void requireRecentCatalogue() {
+        if (isCatalogueOld(cluster)) {
+            throw Problem.retry(
+                            Reason.STALE_READ,
+                            Duration.ofSeconds(1),
+                            "this node has not heard of the catalogue's owner lately, and there may be a pool or an ISP that it"
+                                    + " does not know: try again, or ask another node")
+                    .exception();
+        }
+    }
+
+    /** This node's id. */
+    public String selfId() {
+        return cluster.selfId();
+    }
+
+    /** Of all segments, to be asked before anything is read: what is read is at least of then. */
+    public Map<Integer, AsOf> now() {
+        Map<Integer, AsOf> all = new TreeMap<>();
+        for (int segment = 0; segment < cluster.plan().groupCount(); segment++) {
+            all.put(segment, of(segment));
+        }
+        return all;
+    }
+
+    /** Of one segment, before it is read; 0 is the catalogue. */
+    public AsOf of(int segment) {
+        GroupState group = groups.group(segment);
+        Role role = group.leaderReady() ? Role.OWNER : group.hosted() ? Role.MEMBER : Role.FOLLOWER;
+        long staleness = stalenessMillis(segment);
+        Position position = store.segment(segment).position();
+        return position == null
+                ? new AsOf(segment, 0, 0, staleness, role)
+                : new AsOf(segment, position.incarnation(), position.seq(), staleness, role);
+    }
+
+    /** An age that is not known stays so: the copy may have been found to be wrong since. */
+    private long stalenessMillis(int segment) {
+        long heard = cluster.stalenessMillis(segment);
+        Long since = level.get(segment);
+        return since == null ? heard : Math.min(heard, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since) + 1);
+    }
+
+    /** Those of the catalogue and of the pools' segments. */
+    public static List<AsOf> pick(Map<Integer, AsOf> all, Stream<PoolView> pools) {
+        Set<Integer> segments = pools.map(pool -> pool.entry().segment()).collect(Collectors.toSet());
+        segments.add(CATALOGUE);
+        return pick(all, segments);
+    }
+
+    /** Those of the segments that were read. */
+    public static List<AsOf> pick(Map<Integer, AsOf> all, Set<Integer> segments) {
+        return all.values().stream()
+                .filter(row -> segments.contains(row.segment()))
+                .toList();
+    }
+}

@@ -1,0 +1,95 @@
+package io.nexus.cli.local;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusStream;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.LookupByIPRequest;
+import io.nexus.api.v1.LookupRequest;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.api.v1.RenewRequest;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Two nodes in this process that live for a few seconds and do everything once, so that its classes are loaded: also
+ * what a node needs to speak to others, to be elected and to lead them. On loopback, with data in a temporary
+ * directory. One thread.
+ */
+public final class CdsTrainingRun {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String POOL = "rehearsal";
+
+    private CdsTrainingRun() {}
+
+    /** Throws IOException with the reason if the node does not do what it should. */
+    public static void run() throws IOException {
+        Path dir = Files.createTempDirectory("nexus-rehearsal");
+        try {
+            List<EmbeddedNode> nodes = EmbeddedNode.cluster(dir, 2);
+            try {
+                for (EmbeddedNode node : nodes) {
+                    call(node.grpc());
+                    read("http://" + node.http());
+                }
+            } finally {
+                nodes.parallelStream().forEach(EmbeddedNode::close); // each waits for somebody to take over
+            }
+        } finally {
+            DataDirectories.remove(dir);
+        }
+    }
+
+    private static void call(String server) {
+        try (NexusClient client = new NexusClient(List.of(server), TIMEOUT);
+                NexusStream stream = client.stream()) {
+            PoolSpec pool =
+                    PoolSpec.newBuilder().setId(POOL).setCidr("100.64.0.0/24").build();
+            client.createPool(CreatePoolRequest.newBuilder().setSpec(pool).build())
+                    .join(); // the same again at the second node
+            for (int i = 0; i < 50; i++) {
+                AllocateRequest request = AllocateRequest.newBuilder()
+                        .setSubscriberId("s" + i)
+                        .setPoolId(POOL)
+                        .setTtlSeconds(3_600)
+                        .build();
+                String ip = (i % 2 == 0 ? client.allocate(request) : stream.allocate(request))
+                        .join()
+                        .getIp();
+                LookupRequest bySubscriber =
+                        LookupRequest.newBuilder().setSubscriberId("s" + i).build();
+                client.lookupBySubscriber(bySubscriber).join();
+                stream.lookupBySubscriber(bySubscriber).join();
+                client.lookupByIp(LookupByIPRequest.newBuilder().setIp(ip).build())
+                        .join();
+            }
+            client.renew(RenewRequest.newBuilder()
+                            .setSubscriberId("s1")
+                            .setPoolId(POOL)
+                            .setTtlSeconds(7_200)
+                            .build())
+                    .join();
+            client.release(ReleaseRequest.newBuilder()
+                            .setSubscriberId("s1")
+                            .setPoolId(POOL)
+                            .build())
+                    .join();
+            client.listPools("").join();
+            client.status().join();
+            client.hashring().join();
+        }
+    }
+
+    private static void read(String http) throws IOException {
+        for (String path : List.of("/health", "/ready", "/metrics", "/cluster/status", "/lookup?subscriber_id=s2")) {
+            try (var answer = URI.create(http + path).toURL().openStream()) {
+                answer.readAllBytes();
+            }
+        }
+    }
+}

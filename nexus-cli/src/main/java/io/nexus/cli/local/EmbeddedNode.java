@@ -1,0 +1,168 @@
+package io.nexus.cli.local;
+
+import io.nexus.api.config.ConfigLoader;
+import io.nexus.api.config.NodeConfig;
+import io.nexus.api.node.NexusNode;
+import io.nexus.cli.common.Version;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+
+/** A node in this process, alone or with others, on free ports of loopback. One thread. */
+public final class EmbeddedNode implements AutoCloseable {
+    private static final long READY_NANOS = Duration.ofSeconds(60).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
+
+    private final Addresses addresses;
+    private final NexusNode node;
+    private final AtomicReference<String> fatal = new AtomicReference<>("");
+
+    /** {@code host:port} each. */
+    private record Addresses(String grpc, String http, String peer, String raft) {}
+
+    /**
+     * Starts a cluster of one node and waits until it is ready. Throws IOException with the reason if it does not become
+     * so within a minute.
+     *
+     * @param data directory; may be missing or that of an earlier one
+     */
+    public EmbeddedNode(Path data) throws IOException {
+        this("n1", data, freeAddresses(1).get(0), List.of());
+        start();
+        try {
+            awaitReady();
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private EmbeddedNode(String name, Path data, Addresses addresses, List<String> peers) throws IOException {
+        this.addresses = addresses;
+        this.node = new NexusNode(
+                config(name, data, peers),
+                Version.number(),
+                "127.0.0.1",
+                (what, cause) -> fatal.set(what + " " + cause));
+    }
+
+    /**
+     * Starts a new cluster and waits until all of it is ready. Throws IOException with the reason if it does not become so
+     * within a minute.
+     *
+     * @param dir each node has its data in a directory below
+     */
+    public static List<EmbeddedNode> cluster(Path dir, int size) throws IOException {
+        List<Addresses> addresses = freeAddresses(size);
+        List<String> peers = addresses.stream().map(Addresses::peer).toList();
+        List<EmbeddedNode> nodes = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            String name = "n" + (i + 1);
+            nodes.add(new EmbeddedNode(name, dir.resolve(name), addresses.get(i), peers));
+        }
+        try {
+            for (EmbeddedNode node : nodes) {
+                node.start();
+            }
+            for (EmbeddedNode node : nodes) {
+                node.awaitReady();
+            }
+        } catch (IOException | RuntimeException e) {
+            nodes.forEach(EmbeddedNode::close);
+            throw e;
+        }
+        return nodes;
+    }
+
+    private void start() throws IOException {
+        try {
+            node.start();
+        } catch (IOException | RuntimeException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    /** {@code host:port} */
+    public String grpc() {
+        return addresses.grpc;
+    }
+
+    /** {@code host:port} */
+    public String http() {
+        return addresses.http;
+    }
+
+    @Override
+    public void close() {
+        node.close();
+    }
+
+    private NodeConfig config(String name, Path data, List<String> peers) throws IOException {
+        Map<String, String> environment = new HashMap<>(Map.of(
+                "NEXUS_PEER_ID",
+                name,
+                "NEXUS_DATA_DIR",
+                data.toString(),
+                "NEXUS_GRPC_ADDR",
+                addresses.grpc,
+                "NEXUS_HTTP_ADDR",
+                addresses.http,
+                "NEXUS_PEER_ADDR",
+                addresses.peer,
+                "NEXUS_RAFT_ADDR",
+                addresses.raft));
+        if (!peers.isEmpty()) {
+            environment.put("NEXUS_PEERS", String.join(",", peers));
+        }
+        ConfigLoader.Loaded loaded = ConfigLoader.load(null, environment, "127.0.0.1");
+        NodeConfig config = loaded.config();
+        if (config == null) {
+            throw new IOException(String.join("; ", loaded.errors()));
+        }
+        return config;
+    }
+
+    private static List<Addresses> freeAddresses(int nodes) throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>(); // all at once, or two would be given the same
+        try {
+            List<Addresses> addresses = new ArrayList<>();
+            for (int i = 0; i < nodes; i++) {
+                addresses.add(new Addresses(free(sockets), free(sockets), free(sockets), free(sockets)));
+            }
+            return addresses;
+        } finally {
+            for (ServerSocket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    private static String free(List<ServerSocket> sockets) throws IOException {
+        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        sockets.add(socket);
+        return "127.0.0.1:" + socket.getLocalPort();
+    }
+
+    private void awaitReady() throws IOException {
+        long deadline = System.nanoTime() + READY_NANOS;
+        while (!node.ready()) {
+            String why = String.valueOf(fatal.get());
+            if (!why.isEmpty()) {
+                throw new IOException(why);
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("the node did not become ready");
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Command.AdoptOrphans;
+import io.nexus.statemachine.command.Command.Allocate;
+import io.nexus.statemachine.command.Command.Confirm;
+import io.nexus.statemachine.command.Command.Decline;
+import io.nexus.statemachine.command.Command.Expire;
+import io.nexus.statemachine.command.Command.Foresee;
+import io.nexus.statemachine.command.Command.Offer;
+import io.nexus.statemachine.command.Command.Release;
+import io.nexus.statemachine.command.Command.Renew;
+import io.nexus.statemachine.command.Command.Reserve;
+import io.nexus.statemachine.command.Command.Unreserve;
+import io.nexus.statemachine.command.SeatCommand.ClaimSeat;
+import io.nexus.statemachine.command.SeatCommand.GroupView;
+import io.nexus.statemachine.command.SeatCommand.KeepSeat;
+import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
+import io.nexus.statemachine.command.SeatCommand.TakeSeat;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Orphan;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a command is about, besides its pool: whose holdings, which units.
+ *
+ * @param instance of the pool; {@link #NO_POOL}: of none, or of the whole pool
+ */
+@SuppressWarnings("ArrayRecordComponent")
+record CommandScope(
+        int instance,
+        @Nullable Identity owner,
+        byte[] mac,
+        @Nullable Prefix prefix,
+        long[] units) {
+    static final int NO_POOL = -1;
+
+    private static final byte[] NO_MAC = new byte[0];
+    private static final long[] NO_UNITS = new long[0];
+    private static final CommandScope NOTHING = new CommandScope(NO_POOL, null, NO_MAC, null, NO_UNITS);
+
+    /** More than one where a command looks into several pools. */
+    static List<CommandScope> allOf(Command command) {
+        if (command instanceof TakeSeat take) {
+            List<CommandScope> all = ofEach(take.group(), take.owner(), take.mac(), take.requested());
+            all.add(of(take.target(), take.owner(), take.mac(), take.requested()));
+            return all;
+        } else if (command instanceof ClaimSeat claim) {
+            return ofEach(claim.group(), claim.owner(), NO_MAC, null);
+        } else if (command instanceof KeepSeat keep) {
+            return List.of(of(keep.instance(), keep.owner(), keep.mac(), null));
+        } else if (command instanceof LeaveSeat leave) {
+            return List.of(of(leave.instance(), leave.owner(), NO_MAC, null));
+        } else if (command instanceof AdoptOrphans adopt) {
+            return adopt.orphans().stream().map(CommandScope::of).toList();
+        }
+        return List.of(of(command));
+    }
+
+    private static List<CommandScope> ofEach(GroupView group, Identity owner, byte[] mac, @Nullable Prefix prefix) {
+        List<CommandScope> all = new ArrayList<>();
+        group.locals().forEach(instance -> all.add(of(instance, owner, mac, prefix)));
+        return all;
+    }
+
+    private static CommandScope of(Command command) {
+        if (command instanceof Foresee foresee) {
+            return of(foresee.wish());
+        } else if (command instanceof Allocate allocate) {
+            return of(allocate.instance(), allocate.owner(), allocate.mac(), allocate.requested());
+        } else if (command instanceof Offer offer) {
+            return of(offer.instance(), offer.owner(), offer.mac(), offer.requested());
+        } else if (command instanceof Confirm confirm) {
+            return of(confirm.instance(), confirm.owner(), NO_MAC, confirm.prefix());
+        } else if (command instanceof Renew renew) {
+            return of(renew.instance(), renew.owner(), NO_MAC, null);
+        } else if (command instanceof Release release) {
+            return of(release.instance(), release.owner(), NO_MAC, release.prefix());
+        } else if (command instanceof Decline decline) {
+            return of(decline.instance(), decline.owner(), NO_MAC, decline.prefix());
+        } else if (command instanceof Reserve reserve) {
+            return of(reserve.instance(), null, NO_MAC, reserve.prefix());
+        } else if (command instanceof Unreserve unreserve) {
+            return of(unreserve.instance(), null, NO_MAC, unreserve.prefix());
+        } else if (command instanceof Expire expire) {
+            return new CommandScope(expire.instance(), null, NO_MAC, null, expire.units());
+        }
+        return NOTHING;
+    }
+
+    private static CommandScope of(Orphan orphan) {
+        AllocationRow row = Adoption.decode(orphan.row());
+        Identity owner = row == null ? null : row.owner();
+        return new CommandScope(orphan.instance(), owner, NO_MAC, null, new long[] {orphan.unit()});
+    }
+
+    private static CommandScope of(int instance, @Nullable Identity owner, byte[] mac, @Nullable Prefix prefix) {
+        return new CommandScope(instance, owner, mac, prefix, NO_UNITS);
+    }
+}
