@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param intact false for a segment whose copy here is suspect or being replaced
  * @param nanos {@link System#nanoTime}
  */
-public record LocalState(String selfId, RaftGroupView groups, NodeStore store, IntPredicate intact, LongSupplier nanos) {
+public record LocalState(
+        String selfId, RaftGroupView groups, NodeStore store, IntPredicate intact, LongSupplier nanos) {
     public @Nullable Position position(int segment) {
         return store.segment(segment).position();
     }

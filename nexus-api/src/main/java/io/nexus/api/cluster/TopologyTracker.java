@@ -1,5 +1,7 @@
 package io.nexus.api.cluster;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
@@ -31,7 +33,6 @@ public final class TopologyTracker implements StepListener {
     private static final Logger log = LoggerFactory.getLogger(TopologyTracker.class);
     private static final byte[] PLAN_KEY = CatalogueKeys.plan();
     private static final byte[] CHANGES_KEY = CatalogueKeys.changes();
-    private static final int META = 0;
 
     private final NodeIdentity identity;
     private final SegmentStore metaStore;
@@ -109,7 +110,7 @@ public final class TopologyTracker implements StepListener {
 
     @Override
     public void onStep(Step step) {
-        if (step.stream() != META) {
+        if (step.stream() != META_SEGMENT) {
             return;
         }
         learn(rowOf(step, PLAN_KEY), rowOf(step, CHANGES_KEY));

@@ -1,8 +1,8 @@
 package io.nexus.api.mapping;
 
+import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolGroupService.GroupView;
-import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.Isp;

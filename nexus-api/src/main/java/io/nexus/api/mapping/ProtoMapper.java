@@ -35,7 +35,8 @@ public final class ProtoMapper {
     private static final HexFormat DUID = HexFormat.of();
 
     /** Lookups within a millisecond share theirs. */
-    private static final LastValueCache<List<AsOf>, List<io.nexus.api.v1.AsOf>> AGES = new LastValueCache<>(ProtoMapper::asOf);
+    private static final LastValueCache<List<AsOf>, List<io.nexus.api.v1.AsOf>> AGES =
+            new LastValueCache<>(ProtoMapper::asOf);
 
     private ProtoMapper() {}
 

@@ -3,10 +3,10 @@ package io.nexus.api.node;
 import io.grpc.BindableService;
 import io.nexus.api.admin.audit.Verifications;
 import io.nexus.api.admin.backup.BackupEndpoint;
-import io.nexus.api.admin.backup.RestoreEndpoint;
-import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.admin.backup.CatalogueRestorer;
+import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.admin.backup.RecordRestorer;
+import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
@@ -14,21 +14,21 @@ import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BindingSweeper;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.CatalogueServices;
-import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.IspService;
-import io.nexus.api.service.pool.SingleReplicaPools;
+import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
 import io.nexus.api.service.pool.ShrinkMonitor;
+import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.UtilizationAlerts;
 import io.nexus.api.service.query.Queries;
-import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.LookupThreads;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.status.ClusterGauges;
 import io.nexus.api.service.status.ClusterService;
@@ -151,8 +151,8 @@ final class Endpoints implements AutoCloseable {
                 new PoolRestorer(finder, ports.router(), ids, lone),
                 new CatalogueRestorer(groupFinder, finder, ports.router(), ids, groupReader),
                 new RecordRestorer(base.records(), ports.router(), ids, recordThreads));
-        UtilizationAlerts thresholds =
-                new UtilizationAlerts(base.meters(), ports.groups(), base.identity().nodeId());
+        UtilizationAlerts thresholds = new UtilizationAlerts(
+                base.meters(), ports.groups(), base.identity().nodeId());
         thresholds.register(base.pools());
         base.pools().onCrossing(thresholds);
         List<BindableService> services = List.of(

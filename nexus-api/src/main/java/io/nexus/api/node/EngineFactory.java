@@ -1,5 +1,7 @@
 package io.nexus.api.node;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.raft.group.StateMachineFactory;
 import io.nexus.api.replication.sink.SegmentPuller;
 import io.nexus.statemachine.allocator.SegmentEngine;
@@ -13,10 +15,8 @@ import java.util.function.Supplier;
 
 /** What applies the logs of this node's groups: the catalogue for the meta group, an allocator for each segment. */
 record EngineFactory(NodeStore store, String clusterId, Supplier<SegmentPuller> puller) {
-    private static final int META = 0;
-
     StateMachineFactory.Machine machine(int segment, int incarnation, GroupHooks hooks) {
-        Engine engine = segment == META ? new CatalogueEngine() : new SegmentEngine(segment);
+        Engine engine = segment == META_SEGMENT ? new CatalogueEngine() : new SegmentEngine(segment);
         return StateMachineFactory.Machine.of(new StoreStateMachine(
                 segment,
                 store,

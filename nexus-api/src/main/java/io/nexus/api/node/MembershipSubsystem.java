@@ -3,30 +3,30 @@ package io.nexus.api.node;
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.HeartbeatTransport;
-import io.nexus.api.cluster.TopologyTracker;
+import io.nexus.api.cluster.LeaderListener;
 import io.nexus.api.cluster.LeadershipCheck;
 import io.nexus.api.cluster.LocalState;
-import io.nexus.api.cluster.LeaderListener;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.address.AddressAnnouncer;
 import io.nexus.api.cluster.address.AddressClient;
 import io.nexus.api.cluster.address.AddressRecorder;
 import io.nexus.api.cluster.address.PeerChannels;
-import io.nexus.api.cluster.bootstrap.ClusterPeerEndpoint;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
-import io.nexus.api.cluster.bootstrap.TopologyPoller;
+import io.nexus.api.cluster.bootstrap.ClusterPeerEndpoint;
 import io.nexus.api.cluster.bootstrap.NodeReplacementHandler;
+import io.nexus.api.cluster.bootstrap.TopologyPoller;
 import io.nexus.api.cluster.clock.LeaseClock;
+import io.nexus.api.cluster.heartbeat.DiskMarkTransport;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.heartbeat.FreshnessTracker;
 import io.nexus.api.cluster.heartbeat.GrpcHeartbeatTransport;
 import io.nexus.api.cluster.heartbeat.HeartbeatResponder;
-import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.heartbeat.HeartbeatSender;
-import io.nexus.api.cluster.heartbeat.QuorumLeadershipCheck;
-import io.nexus.api.cluster.heartbeat.DiskMarkTransport;
-import io.nexus.api.cluster.heartbeat.SenderIdTransport;
+import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.heartbeat.ObservedCluster;
-import io.nexus.api.cluster.heartbeat.FailureDetector;
+import io.nexus.api.cluster.heartbeat.QuorumLeadershipCheck;
+import io.nexus.api.cluster.heartbeat.SenderIdTransport;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.placement.ReplicaReconciler;
@@ -79,7 +79,11 @@ public final class MembershipSubsystem implements AutoCloseable {
      * @param clock hears of the others' clocks
      */
     public record Ports(
-            RaftGroupControl control, CommandRouter router, LeaderListener owners, Executor answers, LeaseClock clock) {}
+            RaftGroupControl control,
+            CommandRouter router,
+            LeaderListener owners,
+            Executor answers,
+            LeaseClock clock) {}
 
     /**
      * What was there before.
@@ -87,7 +91,11 @@ public final class MembershipSubsystem implements AutoCloseable {
      * @param entrance the same that this node came in by
      */
     public record Base(
-            NodeIdentity identity, TopologyTracker layout, PeerChannels channels, BootstrapService entrance, ClusterThreads threads) {}
+            NodeIdentity identity,
+            TopologyTracker layout,
+            PeerChannels channels,
+            BootstrapService entrance,
+            ClusterThreads threads) {}
 
     public MembershipSubsystem(Base base, LocalState self, Ports ports, HeartbeatSettings settings) {
         this.threads = base.threads;
@@ -110,7 +118,8 @@ public final class MembershipSubsystem implements AutoCloseable {
         AddressAnnouncer announcer = new AddressAnnouncer(wire, addressClient, base.channels, base.entrance::refuse);
         this.addresses = new AddressRecorder(
                 addressClient.self(), base.layout, ports.router, announcer::isAccepted, self.nanos());
-        SenderIdTransport named = new SenderIdTransport(announcer, base.layout.current().clusterId(), self.selfId());
+        SenderIdTransport named =
+                new SenderIdTransport(announcer, base.layout.current().clusterId(), self.selfId());
         this.proofs = new QuorumLeadershipCheck(
                 self,
                 named,

@@ -2,16 +2,16 @@ package io.nexus.api.node;
 
 import io.nexus.api.admin.audit.AuditEndpoint;
 import io.nexus.api.admin.audit.AuditMetrics;
-import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.admin.recovery.IncarnationReconciler;
+import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.bootstrap.JoinRefusedException;
 import io.nexus.api.cluster.bootstrap.PeerServer;
 import io.nexus.api.cluster.identity.DataDirectory;
-import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.DataDirectoryException;
+import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.placement.PlacementMetrics;

@@ -1,8 +1,8 @@
 package io.nexus.api.node;
 
+import io.nexus.api.replication.CorruptionListener;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.FeedMetrics;
-import io.nexus.api.replication.CorruptionListener;
 import io.nexus.api.replication.sink.FeedClient;
 import io.nexus.api.replication.source.FeedHub;
 import io.nexus.crdt.Step;

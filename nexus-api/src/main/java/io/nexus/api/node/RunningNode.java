@@ -1,16 +1,18 @@
 package io.nexus.api.node;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.admin.audit.AuditMetrics;
 import io.nexus.api.admin.audit.Auditor;
 import io.nexus.api.admin.audit.ClusterAudit;
+import io.nexus.api.admin.recovery.IncarnationReconciler;
 import io.nexus.api.admin.recovery.Incarnations;
 import io.nexus.api.admin.recovery.OrphanRecorder;
-import io.nexus.api.admin.recovery.RecoveryEndpoint;
-import io.nexus.api.admin.recovery.IncarnationReconciler;
 import io.nexus.api.admin.recovery.RecoveryContext;
+import io.nexus.api.admin.recovery.RecoveryEndpoint;
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.LocalState;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.address.PeerChannels;
 import io.nexus.api.cluster.bootstrap.PeerServer;
 import io.nexus.api.cluster.clock.ClockGuard;
@@ -35,8 +37,8 @@ import io.nexus.api.replication.source.FeedEndpoint;
 import io.nexus.api.replication.source.FeedHub;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.lookup.LocalLookups;
-import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.LeaderReadEndpoint;
+import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.PositionWaiters;
 import io.nexus.api.service.status.UpgradeService;
 import io.nexus.crdt.Position;
@@ -60,7 +62,6 @@ import java.util.stream.Stream;
  * and close are called by one thread and block.
  */
 final class RunningNode implements AutoCloseable {
-    private static final int META = 0;
     private static final int LOOKUP_THREADS = 4;
 
     private final NodeBase base;
@@ -97,9 +98,11 @@ final class RunningNode implements AutoCloseable {
         this.fatal = fatal;
         String self = base.identity().nodeId();
         layout = new TopologyTracker(
-                base.identity(), base.store().segment(META), base.threads().diskExecutor());
-        incarnations =
-                new Incarnations(base.store().segment(META), base.recovery().files());
+                base.identity(),
+                base.store().segment(META_SEGMENT),
+                base.threads().diskExecutor());
+        incarnations = new Incarnations(
+                base.store().segment(META_SEGMENT), base.recovery().files());
         channels = new PeerChannels(self, layout);
         clock = new ClockGuard(
                 InstantSource.system(), System::nanoTime, base.setup().clock());
@@ -129,7 +132,8 @@ final class RunningNode implements AutoCloseable {
         membership = new MembershipSubsystem(
                 new MembershipSubsystem.Base(base.identity(), layout, channels, base.entrance(), base.threads()),
                 state,
-                new MembershipSubsystem.Ports(following, consensus.router(), consensus.groups()::learnOwner, proofs, leaseClock),
+                new MembershipSubsystem.Ports(
+                        following, consensus.router(), consensus.groups()::learnOwner, proofs, leaseClock),
                 base.setup().heartbeats());
         recovery = new RecoveryContext(
                 self,
@@ -173,7 +177,7 @@ final class RunningNode implements AutoCloseable {
         recordSync = new RecordSync(
                 base.records(),
                 channels,
-                () -> view.stalenessMillis(META),
+                () -> view.stalenessMillis(META_SEGMENT),
                 new RecordMetrics(base.meters()),
                 base.setup().records());
         puller = new SegmentPuller(channels, consensus.groups(), view, progress, listeners, feedMetrics);

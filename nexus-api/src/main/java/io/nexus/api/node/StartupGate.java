@@ -4,12 +4,12 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.TimestampSource;
-import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.replication.FollowState;
+import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.crdt.Position;
@@ -160,7 +160,8 @@ final class StartupGate {
     CommandRouter router() {
         return new CommandRouter() {
             @Override
-            public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadline) {
+            public CompletableFuture<CommandResult> submit(
+                    int segment, long commandId, Command command, long deadline) {
                 Ports running = ports;
                 return running == null
                         ? CompletableFuture.failedFuture(starting())

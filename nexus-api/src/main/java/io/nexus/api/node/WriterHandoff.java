@@ -14,7 +14,8 @@ import java.util.function.Supplier;
  *
  * @param keeper knows which groups this node has to found, alone or with others, and so does not wait to be taken in
  */
-record WriterHandoff(RatisGroups groups, Supplier<FeedClient> feed, Supplier<IncarnationReconciler> keeper, RepairDispatcher mending)
+record WriterHandoff(
+        RatisGroups groups, Supplier<FeedClient> feed, Supplier<IncarnationReconciler> keeper, RepairDispatcher mending)
         implements RaftGroupControl {
     @Override
     public CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param pool null while this node does not know the pool
  * @param subscriber the id that a response shows: the caller's spelling if the request named one, else the stored id
  */
-public record AllocationView(Allocation allocation, @Nullable PoolEntry pool, String subscriber) {
+public record AllocationView(
+        Allocation allocation, @Nullable PoolEntry pool, String subscriber) {
     public AllocationView(Allocation allocation, @Nullable PoolEntry pool) {
         this(allocation, pool, allocation.owner().subscriber());
     }

@@ -1,7 +1,9 @@
 package io.nexus.api.service;
 
-import io.nexus.api.raft.CommandRouter;
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
 import java.util.concurrent.CompletableFuture;
@@ -9,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits the meta group's part of a mutating call, so that a retry gets the first outcome. Thread-safe, never blocks. */
 public record CatalogueCalls(CommandRouter router, CommandIds ids) {
-    private static final int META = 0;
-
     /**
      * Prepares one call.
      *
@@ -21,7 +21,8 @@ public record CatalogueCalls(CommandRouter router, CommandIds ids) {
     public Call call(
             String kind, String subject, Idempotency idempotency, long deadlineNanos, @Nullable Object... request) {
         long commandId = ids.of(kind, subject, idempotency.requestId());
-        return command -> router.submit(META, commandId, idempotency.once(router, command, request), deadlineNanos);
+        return command ->
+                router.submit(META_SEGMENT, commandId, idempotency.once(router, command, request), deadlineNanos);
     }
 
     /** Every command of a call has the same id. Read the result with {@link PoolCommands#accepted}. */

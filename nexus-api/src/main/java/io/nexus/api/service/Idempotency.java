@@ -2,7 +2,6 @@ package io.nexus.api.service;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -92,7 +91,7 @@ public final class Idempotency {
             return new DedupCommand.Retry(command, ageMillis);
         }
         if (ageMillis >= DedupCommand.WINDOW_MILLIS_MAX) {
-            throw PoolCommands.problem(Receipt.expired(ageMillis, DedupCommand.WINDOW_MILLIS_MAX));
+            throw Outcomes.problem(Receipt.expired(ageMillis, DedupCommand.WINDOW_MILLIS_MAX));
         }
         return command;
     }

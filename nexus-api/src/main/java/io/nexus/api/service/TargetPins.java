@@ -1,10 +1,9 @@
 package io.nexus.api.service;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.allocation.PoolGroupAccess;
-import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Allocation;
@@ -63,14 +62,13 @@ public record TargetPins(CommandRouter router) {
         if (!idempotency.hasReceipts(router)) {
             return CompletableFuture.completedFuture(values);
         }
-        return PoolGroupAccess.either(
+        return Futures.either(
                 router.submit(
                         segment,
                         commandId,
                         idempotency.once(router, new DedupCommand.Pin(values)),
                         deadline(idempotency, deadlineNanos)),
-                decided ->
-                        CompletableFuture.completedFuture(((Outcome.Pinned) PoolCommands.accepted(decided)).targets()),
+                decided -> CompletableFuture.completedFuture(((Outcome.Pinned) Outcomes.accepted(decided)).targets()),
                 problem -> maySkip(idempotency, problem)
                         ? CompletableFuture.completedFuture(values)
                         : CompletableFuture.failedFuture(problem.exception()));

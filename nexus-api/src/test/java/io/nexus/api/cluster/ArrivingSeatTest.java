@@ -2,9 +2,9 @@ package io.nexus.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.heartbeat.FreshnessTracker;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
-import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.cluster.placement.ReplicaReconciler;

@@ -1,8 +1,8 @@
 package io.nexus.api.cluster;
 
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.heartbeat.FreshnessTracker;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
-import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.cluster.placement.ReplicaReconciler;

@@ -1,8 +1,8 @@
 package io.nexus.api.cluster;
 
 import io.nexus.api.cluster.address.PeerChannels;
-import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.bootstrap.BootstrapConfig;
+import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.bootstrap.PeerServer;
 import io.nexus.api.cluster.bootstrap.TestTerms;
 import io.nexus.api.cluster.clock.ClockGuard;

@@ -2,13 +2,13 @@ package io.nexus.api.cluster;
 
 import io.nexus.api.cluster.clock.ClockGuard;
 import io.nexus.api.cluster.clock.LeaseClock;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.heartbeat.FreshnessTracker;
 import io.nexus.api.cluster.heartbeat.HeartbeatResponder;
-import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.heartbeat.HeartbeatSender;
-import io.nexus.api.cluster.heartbeat.QuorumLeadershipCheck;
+import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.heartbeat.ObservedCluster;
-import io.nexus.api.cluster.heartbeat.FailureDetector;
+import io.nexus.api.cluster.heartbeat.QuorumLeadershipCheck;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.common.concurrent.EventThread;

@@ -9,9 +9,9 @@ import io.nexus.api.cluster.SteadyCluster;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.RaftGroupView;
-import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.FollowState;
+import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.replication.records.RecordMetrics;
 import io.nexus.api.replication.records.RecordSettings;
 import io.nexus.api.replication.records.RecordSync;
@@ -21,17 +21,17 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.StorePoolDirectory;
-import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.CatalogueServices;
-import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.IspService;
-import io.nexus.api.service.pool.SingleReplicaPools;
+import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
+import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.query.Queries;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
@@ -128,12 +128,20 @@ public final class LocalCluster implements AutoCloseable {
         catalogueDirectory = new StorePoolDirectory(store, SEGMENTS);
         catalogueDirectory.start();
         router.steps(catalogueDirectory::onStep);
-        PoolGroupFinder groupFinder = new PoolGroupFinder(catalogueDirectory.further(), finder, router, ids, nanoClock::get);
+        PoolGroupFinder groupFinder =
+                new PoolGroupFinder(catalogueDirectory.further(), finder, router, ids, nanoClock::get);
         allocations = new AllocationService(new AllocationService.Ports(
                 finder, groupFinder, new PoolGroupReader(store, directory, threads), router, ids, lookups, meters));
-        ReplicaFreshness ages = new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
+        ReplicaFreshness ages =
+                new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
         pools = new PoolService(
-                directory, finder, router, ids, ages, new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3), lookups);
+                directory,
+                finder,
+                router,
+                ids,
+                ages,
+                new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3),
+                lookups);
         shrinking = new PoolShrinking(finder, router, ids);
         lookupService = new LookupService(lookups, groupFinder, directory, NODE);
         catalogue = new CatalogueServices(

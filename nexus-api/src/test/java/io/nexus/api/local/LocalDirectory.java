@@ -1,7 +1,7 @@
 package io.nexus.api.local;
 
-import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.AllocationRateTracker;
+import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.ShrinkPool;

@@ -32,7 +32,8 @@ class ReadPaceTest {
     @Test
     void interrupt_endsTheReading() {
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> new ReadRateLimiter(1L << 40).accept(CHUNK)).isInstanceOf(ReadRateLimiter.Interrupted.class);
+        assertThatThrownBy(() -> new ReadRateLimiter(1L << 40).accept(CHUNK))
+                .isInstanceOf(ReadRateLimiter.Interrupted.class);
         assertThat(Thread.interrupted()).isTrue();
     }
 }

@@ -1,9 +1,9 @@
 package io.nexus.api.service;
 
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
-import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.directory.AllocationRateTracker;
+import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;

@@ -1,5 +1,7 @@
 package io.nexus.cli.backup;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.nexus.api.v1.BackupServiceGrpc.BackupServiceBlockingStub;
@@ -34,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * records, and history last. Everything may be sent again; the cluster remembers how far each pool has come.
  */
 public final class RestoreRun {
-    private static final int META = 0;
     private static final int AT_ONCE = 200;
 
     private final BackupServiceBlockingStub node;
@@ -104,7 +105,7 @@ public final class RestoreRun {
         requireEmpty();
         List<BackedSegment> segments = new ArrayList<>();
         for (Manifest.SegmentPart part : backup.manifest().segments()) {
-            if (part.segment() != META) {
+            if (part.segment() != META_SEGMENT) {
                 segments.add(BackedSegment.of(backup, part.segment()));
             }
         }
@@ -140,7 +141,7 @@ public final class RestoreRun {
 
     private BackedCatalogue readCatalogue() throws IOException {
         BackedCatalogue catalogue;
-        try (BackupChain.Rows rows = backup.rows(META)) {
+        try (BackupChain.Rows rows = backup.rows(META_SEGMENT)) {
             catalogue = BackedCatalogue.of(rows);
         }
         for (PoolEntry pool : catalogue.pools().values()) {

@@ -112,7 +112,8 @@ public final class LocalCluster {
             progress.accept(node.name() + ": " + last);
             LockSupport.parkNanos(POLL_NANOS);
         }
-        throw new CommandException(ExitCode.UNAVAILABLE, node.name() + " is not ready (" + last + "); see " + node.log());
+        throw new CommandException(
+                ExitCode.UNAVAILABLE, node.name() + " is not ready (" + last + "); see " + node.log());
     }
 
     public static StatusResponse status(NodeProcess node) {

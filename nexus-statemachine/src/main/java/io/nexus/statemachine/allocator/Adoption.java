@@ -250,7 +250,11 @@ final class Adoption {
     }
 
     private static AllocationRow entered(
-            AllocationRow theirs, int generation, long allocatedAtMillis, long attachedAtMillis, BatchTransaction draft) {
+            AllocationRow theirs,
+            int generation,
+            long allocatedAtMillis,
+            long attachedAtMillis,
+            BatchTransaction draft) {
         return new AllocationRow(
                 theirs.type(),
                 generation,

@@ -29,7 +29,12 @@ final class AllocateHandler {
     private final ReleaseHandler endings;
     private final AddressSelector choice;
 
-    AllocateHandler(BatchTransaction draft, CommandDeduplicator replays, GatewayReleases releases, Renewals renewals, ReleaseHandler endings) {
+    AllocateHandler(
+            BatchTransaction draft,
+            CommandDeduplicator replays,
+            GatewayReleases releases,
+            Renewals renewals,
+            ReleaseHandler endings) {
         this.draft = draft;
         this.replays = replays;
         this.releases = releases;

@@ -43,7 +43,8 @@ final class LoginHandler {
     private final GatewayReleases releases;
     private final LeaseUsageWriter writer;
 
-    LoginHandler(Map<Integer, PoolState> pools, BatchTransaction draft, GatewayReleases releases, LeaseUsageWriter writer) {
+    LoginHandler(
+            Map<Integer, PoolState> pools, BatchTransaction draft, GatewayReleases releases, LeaseUsageWriter writer) {
         this.pools = pools;
         this.draft = draft;
         this.releases = releases;
@@ -77,7 +78,8 @@ final class LoginHandler {
 
     private List<UnitChange> rowsOf(List<CommandScope> subjects, String subscriber) {
         List<UnitChange> rows = new ArrayList<>();
-        for (int instance : subjects.stream().map(CommandScope::instance).distinct().toList()) {
+        for (int instance :
+                subjects.stream().map(CommandScope::instance).distinct().toList()) {
             PoolState pool = pools.get(instance);
             if (pool != null && !pool.isSealed()) {
                 rows.addAll(draft.rowsOf(pool, subscriber));
@@ -106,7 +108,8 @@ final class LoginHandler {
         boolean holdsLease = false;
         boolean lineHasOtherIdentity = false;
         int otherLines = 0;
-        List<UnitChange> leases = rows.stream().filter(ReportHandler::isLineLease).toList();
+        List<UnitChange> leases =
+                rows.stream().filter(ReportHandler::isLineLease).toList();
         for (UnitChange held : leases) {
             LineOccupancy occupancy =
                     LineOccupancy.of(held.row(), command.attempt(), attachment, leases.size() > 1, draft.clockMillis());

@@ -18,7 +18,12 @@ final class Sealing {
     private final ExpiryIndex expiry;
     private final RestoredPools restored;
 
-    Sealing(BatchTransaction draft, CommandDeduplicator replays, GatewayReleases releases, ExpiryIndex expiry, RestoredPools restored) {
+    Sealing(
+            BatchTransaction draft,
+            CommandDeduplicator replays,
+            GatewayReleases releases,
+            ExpiryIndex expiry,
+            RestoredPools restored) {
         this.draft = draft;
         this.replays = replays;
         this.releases = releases;

@@ -32,7 +32,8 @@ final class SegmentDeduplicator {
     private final CommandDeduplicator replays;
     private final long windowMillis;
 
-    SegmentDeduplicator(Map<Integer, PoolState> pools, BatchTransaction draft, CommandDeduplicator replays, long windowMillis) {
+    SegmentDeduplicator(
+            Map<Integer, PoolState> pools, BatchTransaction draft, CommandDeduplicator replays, long windowMillis) {
         this.pools = pools;
         this.draft = draft;
         this.replays = replays;

@@ -1,5 +1,7 @@
 package io.nexus.statemachine.audit;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.statemachine.audit.Violation.Kind;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.codec.MalformedBytes;
@@ -11,8 +13,6 @@ import java.util.function.IntConsumer;
 
 /** One audit of one segment: everything that a snapshot of it can be compared with. */
 public final class SegmentAudit {
-    private static final int META = 0;
-
     private SegmentAudit() {}
 
     /**
@@ -35,7 +35,7 @@ public final class SegmentAudit {
                 recount.position());
         IndexAudit index = new IndexAudit(snapshot, rule, pace, rows.pools(), findings);
         index.run(rows.expectedIndex());
-        if (recount.position().stream() == META) {
+        if (recount.position().stream() == META_SEGMENT) {
             checkCatalogue(snapshot, findings);
         }
         return new AuditResult(

@@ -1,5 +1,7 @@
 package io.nexus.statemachine.catalogue;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
@@ -26,8 +28,6 @@ record LonePlace(
         String node,
         boolean isNew,
         @Nullable Rejected refusal) {
-
-    private static final int META = 0;
 
     /** A lone segment that there is. */
     static LonePlace known(ClusterPlan plan, int segment) {
@@ -75,7 +75,7 @@ record LonePlace(
                 .max()
                 .orElse(0);
         while (plan != null && !plan.has(last)) {
-            plan = grown(plan, plan.seats().get(META).get(0));
+            plan = grown(plan, plan.seats().get(META_SEGMENT).get(0));
         }
         return plan == null || plan.equals(roster.plan()) ? roster : roster.with(plan);
     }

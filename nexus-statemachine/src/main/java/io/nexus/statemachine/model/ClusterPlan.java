@@ -25,6 +25,9 @@ public record ClusterPlan(
         int formatVersion,
         int virtualNodes,
         List<List<String>> seats) {
+    /** The number of the meta group, which stores the catalogue. Segments with allocations are numbered from 1. */
+    public static final int META_SEGMENT = 0;
+
     /** Every node talks to every other: what this is built and tested for. */
     public static final int NODES_MAX = 9;
 

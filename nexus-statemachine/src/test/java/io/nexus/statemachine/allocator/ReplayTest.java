@@ -322,7 +322,8 @@ class ReplayTest {
     @Test
     void fingerprint_matchesItsVectors() {
         assertThat(ReleaseHandler.body(release(1, "sub-000000001"))).isEqualTo(-1547502011);
-        assertThat(ReleaseHandler.body(new Command.Release(9, new Identity("ü", new byte[] {1, 2}, 7), address("10.0.0.1"))))
+        assertThat(ReleaseHandler.body(
+                        new Command.Release(9, new Identity("ü", new byte[] {1, 2}, 7), address("10.0.0.1"))))
                 .isEqualTo(749848764);
     }
 

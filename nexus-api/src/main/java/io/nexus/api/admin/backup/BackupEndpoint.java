@@ -193,7 +193,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
         return Problem.of(
                         Reason.STALE_READ,
                         "the records on this node's disk are not what was written: back up another node, and see"
-                                + " 'Records that changed on a disk' in docs/RECOVERY.md")
+                                + " 'Corrupt records' in docs/operations/disaster-recovery.md")
                 .exception();
     }
 

@@ -7,10 +7,11 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.allocation.PoolGroupAccess;
 import io.nexus.api.service.allocation.PoolGroupAccess.Found;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
@@ -40,9 +41,14 @@ public final class CatalogueRestorer {
 
     /** @param reader is not asked for what a claim says */
     public CatalogueRestorer(
-            PoolGroupFinder groupFinder, PoolFinder finder, CommandRouter router, CommandIds ids, PoolGroupReader reader) {
+            PoolGroupFinder groupFinder,
+            PoolFinder finder,
+            CommandRouter router,
+            CommandIds ids,
+            PoolGroupReader reader) {
         this.catalogue = new CatalogueCalls(router, ids);
-        this.groups = new PoolGroupAccess(groupFinder, finder, new PoolCommands(finder, router, ids), router, ids, reader);
+        this.groups =
+                new PoolGroupAccess(groupFinder, finder, new PoolCommands(finder, router, ids), router, ids, reader);
     }
 
     /** Answers what was not entered. */
@@ -75,7 +81,7 @@ public final class CatalogueRestorer {
                     if (Outcome.Replayed.unwrap(decided.outcome()) instanceof Outcome.Rejected rejected) {
                         if (StatusTable.row(rejected.reason()).retryable()
                                 || rejected.reason() == Reason.RETRY_EXPIRED) {
-                            throw PoolCommands.problem(rejected);
+                            throw Outcomes.problem(rejected);
                         }
                         conflicts.add(new Conflict(what, "", rejected.detail()));
                     }

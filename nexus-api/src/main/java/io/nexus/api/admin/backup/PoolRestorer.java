@@ -1,13 +1,15 @@
 package io.nexus.api.admin.backup;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.pool.SingleReplicaPools;
-import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -37,8 +39,6 @@ import java.util.concurrent.CompletableFuture;
  * beginning. Thread-safe, never blocks.
  */
 public final class PoolRestorer {
-    private static final int META = 0;
-
     private final PoolFinder finder;
     private final CommandRouter router;
     private final CommandIds ids;
@@ -121,8 +121,8 @@ public final class PoolRestorer {
                 ? requireNone(backed.entry().spec().id(), demand, deadlineNanos)
                 : CompletableFuture.completedFuture(null);
         return checked.thenCompose(none -> call.submit(place(backed))).thenCompose(placed -> {
-            PoolEntry here = Objects.requireNonNull(((Outcome.Accepted) PoolCommands.accepted(placed)).pool());
-            if (!backed.ended() && !PoolCommands.isReplay(placed)) {
+            PoolEntry here = Objects.requireNonNull(((Outcome.Accepted) Outcomes.accepted(placed)).pool());
+            if (!backed.ended() && !Outcomes.isReplay(placed)) {
                 finder.keep(here.spec().id(), here);
             }
             return begin(backed, here, deadlineNanos);
@@ -135,7 +135,7 @@ public final class PoolRestorer {
     }
 
     private CompletableFuture<Void> requireNone(String id, Demand demand, long deadlineNanos) {
-        return router.submit(META, ids.next(), new Command.FindPool(id), deadlineNanos)
+        return router.submit(META_SEGMENT, ids.next(), new Command.FindPool(id), deadlineNanos)
                 .thenAccept(decided -> {
                     PoolEntry there = decided.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
                     boolean mayBeOurs = there != null && there.returning() && demand == Demand.NEW_BUT_FOR_A_REPETITION;
@@ -169,7 +169,7 @@ public final class PoolRestorer {
     private CompletableFuture<Outcome> submit(int segment, Command command, long deadlineNanos) {
         return router.submit(segment, ids.next(), command, deadlineNanos).thenApply(decided -> {
             if (decided.outcome() instanceof Outcome.Rejected rejected) {
-                throw PoolCommands.problem(rejected);
+                throw Outcomes.problem(rejected);
             }
             return decided.outcome();
         });

@@ -1,5 +1,7 @@
 package io.nexus.api.admin.backup;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.admin.backup.PoolRestorer.Conflict;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
@@ -7,7 +9,7 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.replication.records.RecordWrite;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.records.Revision;
 import io.nexus.statemachine.command.Outcome;
@@ -26,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * catalogue remembers which backups are back. Thread-safe, never blocks.
  */
 public final class RecordRestorer {
-    private static final int META = 0;
-
     private final Records records;
     private final CommandRouter router;
     private final CommandIds ids;
@@ -77,10 +77,10 @@ public final class RecordRestorer {
 
     /** True if they were not all restored before. */
     private CompletableFuture<Boolean> note(long backup, boolean complete, long deadlineNanos) {
-        return router.submit(META, ids.next(), new NoteRecords(backup, complete), deadlineNanos)
+        return router.submit(META_SEGMENT, ids.next(), new NoteRecords(backup, complete), deadlineNanos)
                 .thenApply(decided -> {
                     if (decided.outcome() instanceof Outcome.Rejected rejected) {
-                        throw PoolCommands.problem(rejected);
+                        throw Outcomes.problem(rejected);
                     }
                     return ((Outcome.Accepted) decided.outcome()).changed();
                 });

@@ -106,7 +106,8 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                     row.getKey().toByteArray(), row.getValue().toByteArray()))
                             .toList();
                     return pools.rows(
-                            new PoolRestorer.Share(request.getBackup(), pool(request.getFrom()), pool(request.getPool())),
+                            new PoolRestorer.Share(
+                                    request.getBackup(), pool(request.getFrom()), pool(request.getPool())),
                             request.getFirst(),
                             rows,
                             stage(request.getThen()),

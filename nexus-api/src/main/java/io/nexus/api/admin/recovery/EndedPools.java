@@ -1,5 +1,7 @@
 package io.nexus.api.admin.recovery;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.error.Problem;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
@@ -25,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * are of after the rebuilding; for one thread, which blocks.
  */
 final class EndedPools {
-    private static final int META = 0;
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final NodeStore store;
@@ -48,8 +49,9 @@ final class EndedPools {
             return List.of();
         }
         awaitCopies(segment, incarnation, patienceNanos);
-        SegmentStore catalogue = store.segment(META);
-        int unheardOf = LocalReplicaInspector.unheardOf(catalogue); // before the pools: this copy may be behind a pool that is new
+        SegmentStore catalogue = store.segment(META_SEGMENT);
+        int unheardOf = LocalReplicaInspector.unheardOf(
+                catalogue); // before the pools: this copy may be behind a pool that is new
         List<Command> news = new ArrayList<>();
         store.segment(segment).scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             PoolRow known = PoolRow.decode(value.clone());
@@ -68,7 +70,7 @@ final class EndedPools {
     }
 
     private Command end(PoolEntry gone) {
-        return incarnations.number(META) > 1 && !isSucceeded(gone.spec())
+        return incarnations.number(META_SEGMENT) > 1 && !isSucceeded(gone.spec())
                 ? new Command.SealPool(gone.instance())
                 : new Command.EndPool(gone.instance());
     }
@@ -76,7 +78,7 @@ final class EndedPools {
     /** Another pool has its name or its room: no catalogue gives them away before a pool is deleted. */
     private boolean isSucceeded(PoolSpec gone) {
         boolean[] succeeded = {false};
-        store.segment(META).scan(CatalogueKeys.prefix(CatalogueKeys.ENTRY), (key, value) -> {
+        store.segment(META_SEGMENT).scan(CatalogueKeys.prefix(CatalogueKeys.ENTRY), (key, value) -> {
             PoolSpec other =
                     PoolEntryCodec.decode(ByteBuffer.wrap(value.clone())).spec();
             succeeded[0] |= other.id().equals(gone.id())
@@ -96,7 +98,7 @@ final class EndedPools {
         long end = System.nanoTime() + patienceNanos;
         while (incarnations.number(segment) < incarnation
                 || !isThere(segment, incarnation)
-                || PendingOrphanStore.is(store, META)) {
+                || PendingOrphanStore.is(store, META_SEGMENT)) {
             if (System.nanoTime() - end > 0) {
                 throw Problem.of(
                                 Reason.SEGMENT_RECOVERING,

@@ -1,5 +1,7 @@
 package io.nexus.api.admin.recovery;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.admin.recovery.replay.LogSummary;
 import io.nexus.api.admin.recovery.replay.NodeLogs;
 import io.nexus.api.admin.recovery.replay.ScratchCopy;
@@ -22,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupSwitch {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSwitch.class);
-    private static final int META = 0;
 
     private final RecoveryContext ports;
     private final NodeLogs logs;
@@ -52,7 +53,7 @@ final class GroupSwitch {
     void saveRetiredTails(int segment) {
         try {
             for (Map.Entry<Integer, RaftLogFiles> each : logs.retired(segment).entrySet()) {
-                if (segment != META) {
+                if (segment != META_SEGMENT) {
                     saveTail(segment, each.getKey(), each.getValue());
                 }
             }
@@ -88,7 +89,8 @@ final class GroupSwitch {
             return ScratchCopy.of(ports.files().newScratchDirectory(), rows, () -> null);
         }
         String clusterId = ports.layout().current().clusterId();
-        try (ReplicaRowCursor own = ReplicaRowCursor.open(ports.selfId(), rows.stream(), clusterId, ports.peers(), ports.store())) {
+        try (ReplicaRowCursor own =
+                ReplicaRowCursor.open(ports.selfId(), rows.stream(), clusterId, ports.peers(), ports.store())) {
             return ScratchCopy.of(ports.files().newScratchDirectory(), rows, own::next);
         }
     }

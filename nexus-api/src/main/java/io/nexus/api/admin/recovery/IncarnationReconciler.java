@@ -1,7 +1,7 @@
 package io.nexus.api.admin.recovery;
 
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.metrics.Meters;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -111,7 +111,8 @@ public final class IncarnationReconciler implements AutoCloseable {
     void look() {
         unsettled = layout.current()
                 .groups()
-                .filter(segment -> ports.incarnations().of(segment) != null && PendingOrphanStore.is(ports.store(), segment))
+                .filter(segment ->
+                        ports.incarnations().of(segment) != null && PendingOrphanStore.is(ports.store(), segment))
                 .boxed()
                 .toList();
         layout.current().segments().filter(this::isFounded).forEach(ports.files()::found);

@@ -1,5 +1,7 @@
 package io.nexus.api.admin.recovery;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
@@ -19,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * it changed.
  */
 public final class Incarnations {
-    private static final int META = 0;
-
     private final SegmentStore catalogue;
     private final RecoveryFiles files;
     private Map<Integer, Incarnation> known = Map.of();
@@ -40,7 +40,7 @@ public final class Incarnations {
             known = read();
         }
         Incarnation decided = known.get(segment);
-        Incarnation agreed = segment == META ? files.meta() : null;
+        Incarnation agreed = segment == META_SEGMENT ? files.meta() : null;
         boolean newer = agreed != null && (decided == null || agreed.number() > decided.number());
         return newer ? agreed : decided;
     }
@@ -61,7 +61,10 @@ public final class Incarnations {
         byte[] plan =
                 position == null || position.incarnation() != incarnation ? null : catalogue.get(CatalogueKeys.plan());
         return plan != null
-                && PlanCodec.decode(ByteBuffer.wrap(plan)).seats().get(META).contains(nodeId);
+                && PlanCodec.decode(ByteBuffer.wrap(plan))
+                        .seats()
+                        .get(META_SEGMENT)
+                        .contains(nodeId);
     }
 
     /** Id of the node that makes the first group of a lone segment; null for the others. Blocks on disk. */

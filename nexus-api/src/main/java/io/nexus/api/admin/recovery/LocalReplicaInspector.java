@@ -2,9 +2,9 @@ package io.nexus.api.admin.recovery;
 
 import com.google.protobuf.ByteString;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.group.RecoveryGroupAccess;

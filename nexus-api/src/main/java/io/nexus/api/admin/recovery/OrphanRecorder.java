@@ -1,5 +1,7 @@
 package io.nexus.api.admin.recovery;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.admin.recovery.replay.OrphanSearch;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.replication.FeedListener;
@@ -27,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class OrphanRecorder implements FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanRecorder.class);
-    private static final int META = 0;
 
     private final String selfId;
     private final RecoveryFiles files;
@@ -50,7 +51,7 @@ public final class OrphanRecorder implements FeedListener {
     @Override
     public void onLeaving(StoreSnapshot rows, Branches branches) {
         Position left = rows.position();
-        if (left.stream() == META || branches.keeps(Cursor.at(left))) {
+        if (left.stream() == META_SEGMENT || branches.keeps(Cursor.at(left))) {
             return; // the others went through everything that is here
         }
         try {
@@ -94,7 +95,8 @@ public final class OrphanRecorder implements FeedListener {
         Set<Tenure> known = new HashSet<>();
         for (Branch fork : branches.forks()) {
             var found = fork.incarnation() > left.incarnation()
-                    ? PendingOrphanStore.found(files, new PendingOrphanStore.Rebuilt(left.stream(), fork.incarnation(), fork.nonce()))
+                    ? PendingOrphanStore.found(
+                            files, new PendingOrphanStore.Rebuilt(left.stream(), fork.incarnation(), fork.nonce()))
                     : null;
             if (found != null) {
                 found.keySet().forEach(each -> known.add(Tenure.of(each)));

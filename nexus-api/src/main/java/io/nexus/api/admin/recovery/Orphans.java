@@ -104,7 +104,8 @@ final class Orphans {
         return found == null ? Map.of() : found;
     }
 
-    private @Nullable Map<OrphanSearch.Found, ReplicaReport> found(PendingOrphanStore.Rebuilt rebuilt) throws IOException {
+    private @Nullable Map<OrphanSearch.Found, ReplicaReport> found(PendingOrphanStore.Rebuilt rebuilt)
+            throws IOException {
         Map<OrphanSearch.Found, ReplicaReport> here = PendingOrphanStore.found(files, rebuilt);
         return here == null && nodes.fetch(rebuilt) ? PendingOrphanStore.found(files, rebuilt) : here;
     }

@@ -168,7 +168,8 @@ final class PendingOrphanStore {
     }
 
     /** What was kept for this incarnation on this node; null if that is not everything. */
-    static @Nullable Map<OrphanSearch.Found, ReplicaReport> found(RecoveryFiles files, Rebuilt rebuilt) throws IOException {
+    static @Nullable Map<OrphanSearch.Found, ReplicaReport> found(RecoveryFiles files, Rebuilt rebuilt)
+            throws IOException {
         Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
         FoundPage first = page(files, rebuilt, 1);
         for (int number = 1; number <= Math.max(1, first.getPages()); number++) {

@@ -1,5 +1,7 @@
 package io.nexus.api.admin.recovery;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.admin.recovery.replay.LogSummary;
 import io.nexus.api.admin.recovery.replay.TailPlan;
 import io.nexus.api.cluster.ring.RingPlanner;
@@ -45,7 +47,6 @@ record RebuildPlan(
         List<ReplicaReport> copies,
         Map<String, Standing> standings,
         @Nullable Incarnation decided) {
-    private static final int META = 0;
     /** Far above how often a segment is rebuilt while the catalogue is of one incarnation. */
     private static final int NUMBER_BITS = 16;
 
@@ -203,12 +204,13 @@ record RebuildPlan(
     }
 
     /** The source, then members that are there, then whoever else answers. */
-    private static List<String> members(int segment, List<String> seats, List<ReplicaReport> copies, ReplicaReport source) {
+    private static List<String> members(
+            int segment, List<String> seats, List<ReplicaReport> copies, ReplicaReport source) {
         List<String> reachable = copies.stream()
                 .filter(ReplicaReport::reachable)
                 .map(ReplicaReport::nodeId)
                 .toList();
-        int wanted = segment == META ? RingPlanner.metaVoters(reachable.size()) : seats.size();
+        int wanted = segment == META_SEGMENT ? RingPlanner.metaVoters(reachable.size()) : seats.size();
         Set<String> members = new LinkedHashSet<>();
         members.add(source.nodeId());
         seats.stream().filter(reachable::contains).forEach(members::add);
@@ -218,7 +220,8 @@ record RebuildPlan(
                 .toList();
     }
 
-    private static List<String> losses(List<String> seats, List<ReplicaReport> copies, ReplicaReport source, long alive) {
+    private static List<String> losses(
+            List<String> seats, List<ReplicaReport> copies, ReplicaReport source, long alive) {
         List<String> losses = new ArrayList<>();
         long seq = at(source).seq();
         if (seats.size() - alive >= seats.size() / 2 + 1) {
@@ -249,7 +252,7 @@ record RebuildPlan(
      *     given last: each has numbers of its own
      */
     Incarnation incarnation(long nonce, int catalogue) {
-        int first = segment == META ? 0 : ((catalogue - 1) << NUMBER_BITS) + 1;
+        int first = segment == META_SEGMENT ? 0 : ((catalogue - 1) << NUMBER_BITS) + 1;
         return new Incarnation(
                 segment, Math.max(number, first), nonce, at(Objects.requireNonNull(source)), members, true);
     }
@@ -258,14 +261,15 @@ record RebuildPlan(
     List<PendingOrphanStore.Rebuilt> unsettled() {
         List<PendingOrphanStore.Rebuilt> earlier = new ArrayList<>();
         copies.stream()
-                .filter(copy -> segment != META && (source == null ? copy.ready() : copy == source))
+                .filter(copy -> segment != META_SEGMENT && (source == null ? copy.ready() : copy == source))
                 .forEach(copy -> {
                     // The decided recovery took over the findings of the rows from which it starts.
                     if (copy.unsettled() && (decided == null || !decided.beginsAt(at(copy)))) {
                         earlier.add(PendingOrphanStore.Rebuilt.at(at(copy)));
                     }
                     if (decided != null && decided.number() > at(copy).incarnation()) {
-                        earlier.add(PendingOrphanStore.Rebuilt.as(decided)); // lost again, with every copy that was of it
+                        earlier.add(
+                                PendingOrphanStore.Rebuilt.as(decided)); // lost again, with every copy that was of it
                     }
                 });
         if (source != null) {

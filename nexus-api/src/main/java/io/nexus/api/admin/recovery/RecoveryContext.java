@@ -1,8 +1,8 @@
 package io.nexus.api.admin.recovery;
 
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupControl;

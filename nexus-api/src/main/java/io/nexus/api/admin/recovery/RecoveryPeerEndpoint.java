@@ -67,7 +67,8 @@ final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerSer
                 observer,
                 () -> PendingOrphanStore.page(
                         files,
-                        new PendingOrphanStore.Rebuilt(request.getSegment(), request.getIncarnation(), request.getNonce()),
+                        new PendingOrphanStore.Rebuilt(
+                                request.getSegment(), request.getIncarnation(), request.getNonce()),
                         request.getPage()));
     }
 

@@ -1,5 +1,7 @@
 package io.nexus.api.admin.recovery;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.admin.recovery.replay.OrphanSearch;
 import io.nexus.api.admin.recovery.replay.ScratchCopy;
 import io.nexus.api.admin.recovery.replay.StagedCopies;
@@ -39,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>For one thread, which blocks. Fails with {@link io.nexus.api.error.ProblemException}.
  */
 final class RecoveryRun implements RecoverySequencer.Steps {
-    private static final int META = 0;
     private static final long DECIDE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(90);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -159,19 +160,20 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     public void rebuild(RebuildPlan plan) throws IOException, InterruptedException {
         ReplicaReport source = Objects.requireNonNull(plan.source());
         say(plan.segment(), "looking for allocations that only other copies have");
-        Map<OrphanSearch.Found, ReplicaReport> found = plan.segment() == META ? new HashMap<>() : orphans.of(plan);
+        Map<OrphanSearch.Found, ReplicaReport> found =
+                plan.segment() == META_SEGMENT ? new HashMap<>() : orphans.of(plan);
         Incarnation next =
-                plan.incarnation(random.nextLong(), ports.incarnations().number(META));
+                plan.incarnation(random.nextLong(), ports.incarnations().number(META_SEGMENT));
         TailPlan tailPlan = plan.tails();
         if (tailPlan.replayed() != null
-                || (plan.segment() != META && !tailPlan.conflicting().isEmpty())) {
+                || (plan.segment() != META_SEGMENT && !tailPlan.conflicting().isEmpty())) {
             next = replayTails(plan, next, found);
             if (next == null) {
                 return;
             }
         }
         Begun group = new Begun(next, source, plan.losses(), found);
-        if (plan.segment() != META) {
+        if (plan.segment() != META_SEGMENT) {
             group.report(ports).begun(survey::share);
         }
         say(plan.segment(), "deciding on incarnation " + next.number());
@@ -204,7 +206,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
                     acceptShortReplay(segment, tail.log().indexAfter(copy.position()));
                 }
             }
-            if (segment != META) {
+            if (segment != META_SEGMENT) {
                 found.putAll(tails.conflicts(plan, copy.rows()));
             }
             Position parent = tail == null ? null : copy.fork(planned.number(), random.nextLong());
@@ -236,8 +238,8 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     }
 
     private void decide(Incarnation next) throws InterruptedException {
-        if (next.segment() != META) {
-            submit(META, new Command.RecoverSegment(next), next.nonce());
+        if (next.segment() != META_SEGMENT) {
+            submit(META_SEGMENT, new Command.RecoverSegment(next), next.nonce());
             return;
         }
         for (String member : next.members()) {
@@ -282,7 +284,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         }
         say(segment, "settling");
         RecoveryReport report = group.report(ports);
-        if (segment == META) {
+        if (segment == META_SEGMENT) {
             settlePools();
         } else {
             adopt(group, report);
@@ -294,7 +296,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     /** Also of a recovery that broke off after the new group had begun; null: there is nothing to settle. */
     private @Nullable Begun unsettled(int segment) throws IOException {
         Begun group = begun.get(segment);
-        if (segment == META && group != null) {
+        if (segment == META_SEGMENT && group != null) {
             return group; // this node may hear of it later; of a segment it has, or that could not be told of its pools
         }
         Incarnation next = ports.incarnations().of(segment);
@@ -305,7 +307,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
             return group;
         }
         Map<OrphanSearch.Found, ReplicaReport> found =
-                segment == META ? Map.of() : orphans.writtenDown(PendingOrphanStore.Rebuilt.as(next));
+                segment == META_SEGMENT ? Map.of() : orphans.writtenDown(PendingOrphanStore.Rebuilt.as(next));
         return new Begun(next, ReplicaReport.gone("", "before"), List.of(), found);
     }
 
@@ -325,7 +327,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     /** Also where an earlier recovery did not come so far. */
     @Override
     public void inform(int segment, boolean isLast) throws InterruptedException {
-        if (segment == META) {
+        if (segment == META_SEGMENT) {
             return;
         }
         Begun group = begun.get(segment);
@@ -356,7 +358,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
                 new ArrayList<>(survey.inspect(List.of(), true).values());
         replies.add(poolsInTails());
         for (PoolsPage page : KnownPools.of(replies, random.nextLong())) {
-            submit(META, page, random.nextLong());
+            submit(META_SEGMENT, page, random.nextLong());
         }
     }
 

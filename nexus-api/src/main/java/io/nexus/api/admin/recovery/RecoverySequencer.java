@@ -1,5 +1,7 @@
 package io.nexus.api.admin.recovery;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.admin.recovery.RebuildPlan.Verdict;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
@@ -24,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RecoverySequencer {
     private static final Logger LOG = LoggerFactory.getLogger(RecoverySequencer.class);
-    private static final int META = 0;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
 
     private final boolean acceptDataLoss;
@@ -65,13 +66,13 @@ final class RecoverySequencer {
         List<Integer> late = new ArrayList<>();
         // An earlier recovery may have stopped before the catalogue was settled, and no segment hears of its pools
         // until then.
-        if (surveyed.stream().noneMatch(plan -> plan.segment() == META) && open(META, false) != null) {
-            late.add(META);
+        if (surveyed.stream().noneMatch(plan -> plan.segment() == META_SEGMENT) && open(META_SEGMENT, false) != null) {
+            late.add(META_SEGMENT);
         }
         for (RebuildPlan seen : surveyed) {
             int segment = seen.segment();
             ProblemException problem = seen.verdict() == Verdict.LOST ? rebuild(segment) : null;
-            if (problem != null && segment == META) {
+            if (problem != null && segment == META_SEGMENT) {
                 throw problem;
             }
             if (problem != null) {
@@ -163,7 +164,7 @@ final class RecoverySequencer {
             throw Problem.field(
                             "accept_data_loss",
                             "%s: %s. If that has to be, say --accept-data-loss",
-                            plan.segment() == META ? "the meta group" : "segment " + plan.segment(),
+                            plan.segment() == META_SEGMENT ? "the meta group" : "segment " + plan.segment(),
                             plan.losses().get(0))
                     .exception();
         }

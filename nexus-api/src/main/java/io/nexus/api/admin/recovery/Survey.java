@@ -208,7 +208,8 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
         return others().anyMatch(node -> fetch(node, rebuilt));
     }
 
-    private boolean fetch(RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub node, PendingOrphanStore.Rebuilt rebuilt) {
+    private boolean fetch(
+            RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub node, PendingOrphanStore.Rebuilt rebuilt) {
         int pages = 1;
         for (int number = 1; number <= pages; number++) {
             FoundPage page;
@@ -284,7 +285,8 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
                 copy.getHeard(),
                 copy.getUnsettled(),
                 copy.getFindingsList().stream()
-                        .map(kept -> new PendingOrphanStore.Rebuilt(copy.getSegment(), kept.getIncarnation(), kept.getNonce()))
+                        .map(kept -> new PendingOrphanStore.Rebuilt(
+                                copy.getSegment(), kept.getIncarnation(), kept.getNonce()))
                         .toList(),
                 null);
     }

@@ -31,7 +31,8 @@ public final class AddressAnnouncer implements HeartbeatTransport {
     private final Set<String> dialingHere = ConcurrentHashMap.newKeySet();
 
     /** @param stop ends this process */
-    public AddressAnnouncer(HeartbeatTransport next, AddressClient client, Peers peers, Consumer<DataDirectoryException> stop) {
+    public AddressAnnouncer(
+            HeartbeatTransport next, AddressClient client, Peers peers, Consumer<DataDirectoryException> stop) {
         this.next = next;
         this.client = client;
         this.peers = peers;

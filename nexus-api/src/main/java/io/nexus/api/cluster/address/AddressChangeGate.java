@@ -115,9 +115,10 @@ public final class AddressChangeGate implements AutoCloseable {
                 return; // this process may listen at its old address too
             }
             if (node.nodeId().equals(client.self().nodeId())) {
-                throw new DataDirectoryException("This node is already running at " + address + ", so this data directory is a"
-                        + " copy. To move the node, stop it, copy its data directory again and start only the copy. To"
-                        + " add a node, run `nexus join` with an empty data directory.");
+                throw new DataDirectoryException(
+                        "This node is already running at " + address + ", so this data directory is a"
+                                + " copy. To move the node, stop it, copy its data directory again and start only the copy. To"
+                                + " add a node, run `nexus join` with an empty data directory.");
             }
             if (plan.names(node.nodeId())) {
                 peers.put(node.nodeId(), address);

@@ -1,7 +1,9 @@
 package io.nexus.api.cluster.address;
 
-import io.nexus.api.cluster.TopologyTracker;
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.cluster.ReplicaAssignments;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command.ChangeNodeAddresses;
@@ -24,7 +26,6 @@ import java.util.function.LongSupplier;
  * <p>{@link #poll} runs on the disk thread and never blocks; the other methods may be called from any thread.
  */
 public final class AddressRecorder {
-    private static final int META = 0;
     private static final long SUBMIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -45,7 +46,11 @@ public final class AddressRecorder {
      * @param acceptedByPeers false while the peers dial another address, where a copy of this node may run
      */
     public AddressRecorder(
-            NodeEntry self, TopologyTracker layout, CommandRouter router, BooleanSupplier acceptedByPeers, LongSupplier nanos) {
+            NodeEntry self,
+            TopologyTracker layout,
+            CommandRouter router,
+            BooleanSupplier acceptedByPeers,
+            LongSupplier nanos) {
         this.self = self;
         this.layout = layout;
         this.router = router;
@@ -73,7 +78,10 @@ public final class AddressRecorder {
         }
         ChangeNodeAddresses command = new ChangeNodeAddresses(plan.version(), self);
         inFlight = router.submit(
-                        META, ReplicaAssignments.commandId(command.toString()), command, System.nanoTime() + SUBMIT_TIMEOUT_NANOS)
+                        META_SEGMENT,
+                        ReplicaAssignments.commandId(command.toString()),
+                        command,
+                        System.nanoTime() + SUBMIT_TIMEOUT_NANOS)
                 .whenComplete((decided, failure) -> {
                     if (failure != null) {
                         lastFailure = RpcFailureText.text(failure);

@@ -3,8 +3,8 @@ package io.nexus.api.cluster.bootstrap;
 import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Answer;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Verdict;
-import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.BootstrapStage;
+import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.RpcFailureText;
@@ -80,7 +80,11 @@ public final class BootstrapProtocol implements AutoCloseable {
      * @param interval between two rounds of Hello; grows up to sixfold while nothing changes
      */
     public BootstrapProtocol(
-            NodeIdentity identity, BootstrapConfig terms, BootstrapTransport wire, EventThread thread, Duration interval) {
+            NodeIdentity identity,
+            BootstrapConfig terms,
+            BootstrapTransport wire,
+            EventThread thread,
+            Duration interval) {
         this.identity = identity;
         this.terms = terms;
         this.rules = new BootstrapPolicy(terms);

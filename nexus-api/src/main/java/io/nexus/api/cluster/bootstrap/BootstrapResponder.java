@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.bootstrap;
 
 import io.nexus.api.cluster.TopologyMapper;
-import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.BootstrapStage;
+import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.v1.FoundReply;

@@ -4,10 +4,10 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.address.AddressAnnouncer;
-import io.nexus.api.cluster.heartbeat.HeartbeatResponder;
 import io.nexus.api.cluster.heartbeat.FailureDetector;
-import io.nexus.api.cluster.identity.DiskMarks;
+import io.nexus.api.cluster.heartbeat.HeartbeatResponder;
 import io.nexus.api.cluster.identity.DataDirectoryException;
+import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.peer.v1.ClusterPeerServiceGrpc;
@@ -40,7 +40,8 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
     }
 
     /** What can be answered once this node runs in a cluster. */
-    public record Running(HeartbeatResponder heartbeats, NodeReplacementHandler handover, FailureDetector watch, Peers peers) {
+    public record Running(
+            HeartbeatResponder heartbeats, NodeReplacementHandler handover, FailureDetector watch, Peers peers) {
         /** Adds the addresses at which this node dials the sender, for the sender's {@link AddressAnnouncer}. */
         HeartbeatReply.Builder answer(HeartbeatRequest request) {
             HeartbeatReply.Builder reply = heartbeats.answer(request).toBuilder();

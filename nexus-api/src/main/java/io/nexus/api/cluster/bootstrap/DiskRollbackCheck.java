@@ -2,8 +2,8 @@ package io.nexus.api.cluster.bootstrap;
 
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Answer;
 import io.nexus.api.cluster.heartbeat.RolledBackPeers;
-import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.DataDirectoryException;
+import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.peer.v1.DiskMark;
 import io.nexus.api.peer.v1.HeardTerm;
 import io.nexus.api.peer.v1.HelloReply;
@@ -93,7 +93,7 @@ record DiskRollbackCheck(DiskMarks marks, RolledBackPeers old, Supplier<Map<Inte
                 + ". It was restored from an old copy, and forgot how it voted and what it had confirmed. If the other"
                 + " nodes serve without it, empty the data directory, with the other nodes in cluster.peers, and the node"
                 + " takes its seats as a new one. Never empty more than one node at a time; if others are refused too,"
-                + " read \"Old copies of disks\" in docs/RECOVERY.md first. If the node has moved to another"
+                + " read \"Rolled-back disks\" in docs/operations/disaster-recovery.md first. If the node has moved to another"
                 + " address with a copy of this directory, do not start it here again.");
     }
 }

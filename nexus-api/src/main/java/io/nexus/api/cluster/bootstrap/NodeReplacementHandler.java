@@ -1,18 +1,20 @@
 package io.nexus.api.cluster.bootstrap;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.LocalState;
-import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.ReplicaAssignments;
+import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.HelloRequest;
 import io.nexus.api.peer.v1.ReplaceReply;
 import io.nexus.api.peer.v1.ReplaceRequest;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -36,7 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeReplacementHandler {
     private static final Logger log = LoggerFactory.getLogger(NodeReplacementHandler.class);
-    private static final int META = 0;
     private static final long DECIDE_SECONDS = 5;
 
     private final LocalState self;
@@ -45,7 +46,12 @@ public final class NodeReplacementHandler {
     private final BootstrapTransport wire;
     private final CommandRouter router;
 
-    public NodeReplacementHandler(LocalState self, TopologyTracker layout, FailureDetector watch, BootstrapTransport wire, CommandRouter router) {
+    public NodeReplacementHandler(
+            LocalState self,
+            TopologyTracker layout,
+            FailureDetector watch,
+            BootstrapTransport wire,
+            CommandRouter router) {
         this.self = self;
         this.layout = layout;
         this.watch = watch;
@@ -100,7 +106,7 @@ public final class NodeReplacementHandler {
                 .log("replacing a node");
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DECIDE_SECONDS);
         return router.submit(
-                        META,
+                        META_SEGMENT,
                         ReplicaAssignments.commandId("replace " + oldId + " by " + node.nodeId()),
                         new Command.ReplaceNode(oldId, node),
                         deadline)

@@ -1,9 +1,9 @@
 package io.nexus.api.cluster.bootstrap;
 
 import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeIdentity;
-import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.peer.v1.ReplaceReply;
 import io.nexus.statemachine.model.ClusterPlan;

@@ -1,10 +1,12 @@
 package io.nexus.api.cluster.bootstrap;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.LocalState;
-import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.ReplicaAssignments;
+import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.address.AnnouncedAddresses;
 import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.peer.v1.ReplaceRequest;
@@ -24,7 +26,6 @@ import java.util.concurrent.TimeUnit;
  * <p>Called on the disk executor; never blocks.
  */
 public final class TopologyPoller {
-    private static final int META = 0;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final LocalState self;
@@ -36,7 +37,11 @@ public final class TopologyPoller {
     private int asked;
 
     public TopologyPoller(
-            LocalState self, TopologyTracker layout, FailureDetector watch, BootstrapTransport wire, AnnouncedAddresses announced) {
+            LocalState self,
+            TopologyTracker layout,
+            FailureDetector watch,
+            BootstrapTransport wire,
+            AnnouncedAddresses announced) {
         this.announced = announced;
         this.self = self;
         this.layout = layout;
@@ -46,7 +51,7 @@ public final class TopologyPoller {
     }
 
     public void look() {
-        GroupState meta = self.groups().group(META);
+        GroupState meta = self.groups().group(META_SEGMENT);
         boolean leaderless = meta.hosted() && (meta.leaderId() == null || meta.condition() == Condition.STOPPED);
         long now = self.nanos().getAsLong();
         if (leaderless && now - leaderlessSince < PATIENCE_NANOS) {

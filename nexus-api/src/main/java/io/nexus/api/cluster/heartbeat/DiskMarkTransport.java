@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.heartbeat;
 
 import io.nexus.api.cluster.HeartbeatTransport;
-import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.DataDirectoryException;
+import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.peer.v1.HeartbeatReply;
 import io.nexus.api.peer.v1.HeartbeatRequest;
 import io.nexus.statemachine.model.ClusterPlan;

@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.heartbeat;
 
-import io.nexus.api.cluster.TopologyTracker;
-import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.LeaderListener;
+import io.nexus.api.cluster.LocalState;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.clock.LeaseClock;
 import io.nexus.api.peer.v1.Head;
 import io.nexus.api.peer.v1.HeartbeatReply;
@@ -32,7 +32,12 @@ public final class HeartbeatResponder {
     private final LeaderListener owners;
     private final LeaseClock clock;
 
-    public HeartbeatResponder(LocalState self, TopologyTracker layout, QuorumLeadershipCheck proofs, LeaderListener owners, LeaseClock clock) {
+    public HeartbeatResponder(
+            LocalState self,
+            TopologyTracker layout,
+            QuorumLeadershipCheck proofs,
+            LeaderListener owners,
+            LeaseClock clock) {
         this.self = self;
         this.layout = layout;
         this.proofs = proofs;

@@ -1,10 +1,10 @@
 package io.nexus.api.cluster.heartbeat;
 
 import io.nexus.api.cluster.HeartbeatTransport;
-import io.nexus.api.cluster.TopologyTracker;
-import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.LeaderListener;
+import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.PeerReport;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.clock.LeaseClock;
 import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.RpcFailureText;
@@ -32,7 +32,11 @@ public final class HeartbeatSender {
 
     /** Where the answers go. */
     public record Sinks(
-            QuorumLeadershipCheck proofs, FailureDetector watch, FreshnessTracker freshness, LeaderListener owners, LeaseClock clock) {}
+            QuorumLeadershipCheck proofs,
+            FailureDetector watch,
+            FreshnessTracker freshness,
+            LeaderListener owners,
+            LeaseClock clock) {}
 
     public HeartbeatSender(
             LocalState self,

@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.heartbeat;
 
 import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.LocalState;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.statemachine.model.ClusterChanges;
@@ -10,7 +10,8 @@ import io.nexus.statemachine.model.ClusterPlan;
 import java.util.List;
 
 /** The cluster as this node sees it. */
-public record ObservedCluster(LocalState self, TopologyTracker layout, FailureDetector watch, FreshnessTracker freshness)
+public record ObservedCluster(
+        LocalState self, TopologyTracker layout, FailureDetector watch, FreshnessTracker freshness)
         implements ClusterView {
     @Override
     public String selfId() {

@@ -66,7 +66,8 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
      * @param answers completes the futures: what callers do next must not run on the cluster thread
      * @param listener hears of each proof, on the cluster thread
      */
-    public QuorumLeadershipCheck(LocalState self, HeartbeatTransport wire, EventThread thread, Executor answers, Proven listener) {
+    public QuorumLeadershipCheck(
+            LocalState self, HeartbeatTransport wire, EventThread thread, Executor answers, Proven listener) {
         this.self = self;
         this.wire = wire;
         this.thread = thread;

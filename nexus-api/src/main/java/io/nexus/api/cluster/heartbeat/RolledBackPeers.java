@@ -1,7 +1,7 @@
 package io.nexus.api.cluster.heartbeat;
 
-import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.DataDirectoryException;
+import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
@@ -47,9 +47,10 @@ public final class RolledBackPeers {
                 .filter(node -> nodes.contains(node.nodeId()))
                 .map(NodeEntry::name)
                 .collect(Collectors.joining(", "));
-        return new DataDirectoryException("This node stays out: the disks of " + names
-                + " were put back from old copies, and without these nodes there is no majority. They may have served"
-                + " since, and then have answers that are nowhere else; this node has answers that they forgot. Empty no"
-                + " data directory before you have read \"Old copies of disks\" in docs/RECOVERY.md.");
+        return new DataDirectoryException(
+                "This node stays out: the disks of " + names
+                        + " were put back from old copies, and without these nodes there is no majority. They may have served"
+                        + " since, and then have answers that are nowhere else; this node has answers that they forgot. Empty no"
+                        + " data directory before you have read \"Rolled-back disks\" in docs/operations/disaster-recovery.md.");
     }
 }

@@ -6,7 +6,8 @@ import io.nexus.api.peer.v1.HeartbeatRequest;
 import java.util.concurrent.CompletableFuture;
 
 /** Says in each heartbeat who sends it. */
-public record SenderIdTransport(HeartbeatTransport wire, String clusterId, String selfId) implements HeartbeatTransport {
+public record SenderIdTransport(HeartbeatTransport wire, String clusterId, String selfId)
+        implements HeartbeatTransport {
     @Override
     public CompletableFuture<HeartbeatReply> send(String nodeId, HeartbeatRequest request) {
         return wire.send(

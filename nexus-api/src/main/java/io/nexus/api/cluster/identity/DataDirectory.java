@@ -131,8 +131,10 @@ public record DataDirectory(Path root) {
                     + ", but this build supports only level " + FeatureLevel.HIGHEST
                     + ". A finalized upgrade cannot be rolled back: install the newer version again.");
         }
-        for (ImmutableSettings.Difference difference : ImmutableSettings.of(plan).differences(configured)) {
-            throw DataDirectoryException.otherConfiguration(difference.key() + " is " + difference.mine() + " in " + identity()
+        for (ImmutableSettings.Difference difference :
+                ImmutableSettings.of(plan).differences(configured)) {
+            throw DataDirectoryException.otherConfiguration(difference.key() + " is " + difference.mine() + " in "
+                    + identity()
                     + " but "
                     + difference.other() + " in the configuration: it cannot change in the life of a cluster. Put the"
                     + " old value back.");
@@ -159,7 +161,8 @@ public record DataDirectory(Path root) {
             return;
         }
         boolean canRecord = plan.featureLevel() >= FeatureLevel.LEVEL_1;
-        if (!recorded.hasSameInternalAddresses(configured) && (!canRecord || stored.stage() != BootstrapStage.FOUNDED)) {
+        if (!recorded.hasSameInternalAddresses(configured)
+                && (!canRecord || stored.stage() != BootstrapStage.FOUNDED)) {
             String change = recorded.peerAddr().equals(configured.peerAddr())
                     ? describe("Raft address", recorded.raftAddr(), configured.raftAddr())
                     : describe("peer address", recorded.peerAddr(), configured.peerAddr());
@@ -168,9 +171,10 @@ public record DataDirectory(Path root) {
                             + " run `nexus upgrade finalize`, then change the address."
                     : " The node has not finished joining its cluster. Start it at its old address until it is ready,"
                             + " then change the address.";
-            throw DataDirectoryException.otherConfiguration(change + remedy + " If the old address is gone, run `nexus remove"
+            throw DataDirectoryException.otherConfiguration(change + remedy
+                    + " If the old address is gone, run `nexus remove"
                     + " --dead " + recorded.name() + "` on another node and `nexus join` here with an empty data"
-                    + " directory; first read \"Changing a node's address\" in docs/OPERATIONS.md.");
+                    + " directory; first read \"Change a node's address\" in docs/operations/membership.md.");
         }
         if (canRecord) {
             AddressChangeValidator.conflict(plan, configured).ifPresent(conflict -> {

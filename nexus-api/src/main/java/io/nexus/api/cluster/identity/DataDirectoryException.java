@@ -28,8 +28,8 @@ public final class DataDirectoryException extends RuntimeException {
     public static DataDirectoryException supersededCopy(String peerName) {
         return new DataDirectoryException(
                 "This data directory is an outdated copy: node " + peerName + " has seen this node run"
-                        + " on a newer one. Run the node on the newest copy only. If that copy is lost, see \"Changing a node's"
-                        + " address\" in docs/OPERATIONS.md.");
+                        + " on a newer one. Run the node on the newest copy only. If that copy is lost, see \"Change a node's"
+                        + " address\" in docs/operations/membership.md.");
     }
 
     /** True if another configuration mends it; false if something is wrong with the directory. */

@@ -36,7 +36,8 @@ public record ImmutableSettings(
     /** Those of a founded cluster. */
     public static ImmutableSettings of(ClusterPlan plan) {
         int format = FeatureLevel.isSupported(plan.featureLevel()) ? FORMAT_VERSION : plan.formatVersion();
-        return new ImmutableSettings(plan.clusterId(), plan.segmentCount(), plan.hashSeed(), format, plan.virtualNodes());
+        return new ImmutableSettings(
+                plan.clusterId(), plan.segmentCount(), plan.hashSeed(), format, plan.virtualNodes());
     }
 
     /** Each setting in which the two differ, with both values; a cluster id that one leaves open does not differ. */

@@ -132,7 +132,8 @@ public record Degradation(List<Integer> segments, List<String> sentences) {
                 + " lost: nexus segment recover";
     }
 
-    private static String sentence(PlacementSnapshot sight, TargetPlacement wanted, NodeEntry entry, List<Integer> missed) {
+    private static String sentence(
+            PlacementSnapshot sight, TargetPlacement wanted, NodeEntry entry, List<Integer> missed) {
         PlacementSnapshot.NodeSight node = sight.node(entry.nodeId());
         String which = "segments " + missed + META + " are one member short";
         if (node.state() == State.UP) {

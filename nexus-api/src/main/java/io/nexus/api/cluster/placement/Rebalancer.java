@@ -1,10 +1,12 @@
 package io.nexus.api.cluster.placement;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.PeerReports;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -32,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Rebalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
-    private static final int META = 0;
     private static final long LOOK_MILLIS = 250;
     private static final long SUBMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -113,7 +114,7 @@ public final class Rebalancer implements AutoCloseable {
         }
         PlacementSnapshot sight = looking.look();
         degraded = Degradation.of(sight, wanted);
-        boolean leads = ports.self.groups().group(META).leaderReady();
+        boolean leads = ports.self.groups().group(META_SEGMENT).leaderReady();
         if (!leads
                 || waiting
                 || System.nanoTime() - notBefore < 0
@@ -129,7 +130,7 @@ public final class Rebalancer implements AutoCloseable {
         waiting = true;
         LOG.atInfo().addKeyValue("what", command).log("placement goes on");
         CompletableFuture<CommandResult> decision =
-                ports.router.submit(META, ports.ids.getAsLong(), command, System.nanoTime() + SUBMIT_NANOS);
+                ports.router.submit(META_SEGMENT, ports.ids.getAsLong(), command, System.nanoTime() + SUBMIT_NANOS);
         CompletableFuture<CommandResult> unused = decision.whenComplete((decided, failure) -> {
             if (failure != null || decided.outcome() instanceof Outcome.Rejected) {
                 metrics.refused();

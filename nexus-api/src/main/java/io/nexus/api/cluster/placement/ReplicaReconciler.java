@@ -1,17 +1,19 @@
 package io.nexus.api.cluster.placement;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.ReplicaAssignments;
+import io.nexus.api.cluster.TopologyTracker;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.heartbeat.FreshnessTracker;
 import io.nexus.api.cluster.heartbeat.HeartbeatResponder;
-import io.nexus.api.cluster.heartbeat.FailureDetector;
-import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.BootstrapStage;
+import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.peer.RpcFailureText;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupControl;
 import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
@@ -44,7 +46,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaReconciler {
     private static final Logger log = LoggerFactory.getLogger(ReplicaReconciler.class);
-    private static final int META = 0;
     private static final long PLAN_FRESH_MILLIS = 5_000;
     private static final long SUBMIT_SECONDS = 5;
     private static final long OPERATION_MINUTES = 5;
@@ -182,14 +183,14 @@ public final class ReplicaReconciler {
 
     /** The founding act goes into the meta group's log first of all. */
     private @Nullable ReplicaOperation record(ClusterPlan plan) {
-        if (!self.groups().group(META).leaderReady() || layout.recorded()) {
+        if (!self.groups().group(META_SEGMENT).leaderReady() || layout.recorded()) {
             return null;
         }
         return new ReplicaOperation(
                 "record the founding",
-                META,
+                META_SEGMENT,
                 () -> router.submit(
-                                META,
+                                META_SEGMENT,
                                 ReplicaAssignments.commandId("found " + plan.clusterId()),
                                 new Command.FoundCluster(plan),
                                 System.nanoTime() + TimeUnit.SECONDS.toNanos(SUBMIT_SECONDS))
@@ -253,18 +254,19 @@ public final class ReplicaReconciler {
      * on record as lost until the newer plan is here.
      */
     private @Nullable ReplicaOperation metaLeftover() {
-        GroupState meta = self.groups().group(META);
+        GroupState meta = self.groups().group(META_SEGMENT);
         boolean leftover = meta.hosted()
                 && (meta.leaderId() == null || meta.condition() == Condition.STOPPED)
                 && meta.members().contains(self.selfId())
-                && leaderSaysUnseated(META);
+                && leaderSaysUnseated(META_SEGMENT);
         long now = self.nanos().getAsLong();
         if (!leftover) {
             leftoverSince = now;
         }
         return now - leftoverSince < LEFTOVER_NANOS
                 ? null
-                : new ReplicaOperation("remove what is left of the meta group", META, () -> control.removeGroup(META));
+                : new ReplicaOperation(
+                        "remove what is left of the meta group", META_SEGMENT, () -> control.removeGroup(META_SEGMENT));
     }
 
     private boolean leaderSaysUnseated(int segment) {
@@ -319,7 +321,7 @@ public final class ReplicaReconciler {
 
     /** True if the plan was the current one a moment ago, and the same at the last look. */
     private boolean isFresh(ClusterPlan plan) {
-        long staleness = neighbours.freshness.stalenessMillis(META);
+        long staleness = neighbours.freshness.stalenessMillis(META_SEGMENT);
         boolean now = layout.recorded() && staleness >= 0 && staleness <= PLAN_FRESH_MILLIS;
         boolean twice = now && freshVersion == plan.version();
         freshVersion = now ? plan.version() : 0;

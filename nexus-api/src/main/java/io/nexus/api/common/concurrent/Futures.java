@@ -1,11 +1,34 @@
 package io.nexus.api.common.concurrent;
 
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Waits for several futures. */
+/** Combinators for {@link CompletableFuture}. */
 public final class Futures {
     private Futures() {}
+
+    /** Returns the future of the call, or a failed future if the call throws. */
+    public static <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Continues with the value of the future, or with the problem that it failed with. */
+    public static <T, R> CompletableFuture<R> either(
+            CompletableFuture<T> future,
+            Function<T, CompletableFuture<R>> onSuccess,
+            Function<Problem, CompletableFuture<R>> onFailure) {
+        return future.handle((value, thrown) ->
+                        thrown == null ? onSuccess.apply(value) : onFailure.apply(Problems.of(thrown)))
+                .thenCompose(Function.identity());
+    }
 
     /** The values in order. Fails if one of the futures does, but only after all are complete. */
     public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {

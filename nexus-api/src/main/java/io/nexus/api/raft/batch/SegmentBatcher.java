@@ -4,9 +4,9 @@ import io.nexus.api.common.concurrent.CoalescingTask;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.RaftGroupLog;
 import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.TimestampSource;
-import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Envelope;
@@ -280,7 +280,9 @@ public final class SegmentBatcher {
         metrics.stages(flight.attempts.get(0).sinceNanos(), flight.proposedNanos, result, now);
         replies.execute(() -> {
             for (int i = 0; i < flight.attempts.size(); i++) {
-                flight.attempts.get(i).decided(new CommandResult(result.outcomes().get(i), result.token()));
+                flight.attempts
+                        .get(i)
+                        .decided(new CommandResult(result.outcomes().get(i), result.token()));
             }
         });
     }

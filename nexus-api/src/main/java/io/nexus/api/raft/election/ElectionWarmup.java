@@ -63,7 +63,8 @@ public final class ElectionWarmup {
             return false;
         }
         try {
-            var unused = ForcedElectionLimiter.wire(division.getRaftServer().getServerRpc()).requestVote(preVote(division, peer));
+            var unused = ForcedElectionLimiter.wire(division.getRaftServer().getServerRpc())
+                    .requestVote(preVote(division, peer));
             notBefore.put(peer, now + AGAIN_NANOS);
             return true;
         } catch (IOException | RuntimeException e) {

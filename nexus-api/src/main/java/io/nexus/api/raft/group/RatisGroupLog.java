@@ -1,9 +1,9 @@
 package io.nexus.api.raft.group;
 
-import io.nexus.api.raft.RaftGroupLog;
 import io.nexus.api.raft.HostedGroup;
-import io.nexus.api.raft.SubmitRefusal;
+import io.nexus.api.raft.RaftGroupLog;
 import io.nexus.api.raft.SubmitFailure;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.ratis.BatchMessage;

@@ -1,10 +1,10 @@
 package io.nexus.api.raft.group;
 
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.RaftGroupControl;
-import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.LeaderHints;
+import io.nexus.api.raft.RaftGroupControl;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.RaftSetup;
 import io.nexus.api.raft.group.StateMachineFactory.Machine;
 import io.nexus.api.raft.log.RaftGroupDirectory;

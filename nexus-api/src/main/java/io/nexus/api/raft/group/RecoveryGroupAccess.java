@@ -1,7 +1,7 @@
 package io.nexus.api.raft.group;
 
-import io.nexus.api.raft.RaftGroupLog;
 import io.nexus.api.raft.HostedGroup;
+import io.nexus.api.raft.RaftGroupLog;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;

@@ -2,8 +2,8 @@ package io.nexus.api.raft.routing;
 
 import io.grpc.Channel;
 import io.nexus.api.common.concurrent.CoalescingTask;
-import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.nexus.api.raft.routing;
 
 import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.nexus.api.raft.routing;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
-import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.LeaderHints;
-import io.nexus.api.raft.SubmitRefusal;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.SubmitFailure;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.api.raft.batch.PauseGuard;
 import io.nexus.api.raft.batch.SegmentBatcher;

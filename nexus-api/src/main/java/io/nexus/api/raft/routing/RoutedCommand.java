@@ -110,7 +110,8 @@ final class RoutedCommand implements CommandAttempt.Answers {
                 || (perhapsApplied
                         && Retry.dependsOnWindow(command)
                         && featureLevel.getAsInt() >= FeatureLevel.LEVEL_1);
-        CommandAttempt attempt = statesAge ? agedAttempt() : new CommandAttempt(segment, envelope, encoded, answerByNanos, this);
+        CommandAttempt attempt =
+                statesAge ? agedAttempt() : new CommandAttempt(segment, envelope, encoded, answerByNanos, this);
         target = nodeId;
         owner = isOwner ? nodeId : null;
         tries++;

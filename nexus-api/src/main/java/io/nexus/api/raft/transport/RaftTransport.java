@@ -1,9 +1,9 @@
 package io.nexus.api.raft.transport;
 
-import io.nexus.api.raft.workaround.RecipientCheck;
 import io.nexus.api.raft.workaround.CommitIndexNotifier;
 import io.nexus.api.raft.workaround.DurableReplies;
 import io.nexus.api.raft.workaround.RaftSocketOptions;
+import io.nexus.api.raft.workaround.RecipientCheck;
 import java.util.EnumSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -22,7 +22,8 @@ public final class PromptAppender extends GrpcLogAppender {
     /** Up to here the follower was told, or will be before it could hear anything else. */
     private volatile long toldIndex = RaftLog.INVALID_LOG_INDEX;
 
-    public PromptAppender(RaftServer.Division group, LeaderState leader, FollowerInfo follower, CommitIndexNotifier news) {
+    public PromptAppender(
+            RaftServer.Division group, LeaderState leader, FollowerInfo follower, CommitIndexNotifier news) {
         super(group, leader, follower);
         this.news = news;
     }

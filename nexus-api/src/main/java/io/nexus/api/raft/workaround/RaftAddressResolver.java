@@ -50,7 +50,8 @@ public final class RaftAddressResolver implements AutoCloseable {
 
     /** Must be called before the server starts. */
     public void install(RaftServer server) {
-        PeerProxyMap<?> connections = ForcedElectionLimiter.wire(server.getServerRpc()).getProxies();
+        PeerProxyMap<?> connections =
+                ForcedElectionLimiter.wire(server.getServerRpc()).getProxies();
         try {
             Field field = PeerProxyMap.class.getDeclaredField("createProxy");
             field.setAccessible(true);

@@ -105,7 +105,8 @@ final class RecordFetches {
                 channel,
                 RecordCatchUp.newBuilder()
                         .setFrom(peers.selfId())
-                        .setVector(RecordSyncMapper.bytes(records.replica().state().vector()))
+                        .setVector(
+                                RecordSyncMapper.bytes(records.replica().state().vector()))
                         .setEverything(extent == Extent.EVERYTHING)
                         .setCorrecting(extent == Extent.CORRECTION)
                         .build());

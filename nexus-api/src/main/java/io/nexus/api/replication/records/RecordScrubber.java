@@ -63,7 +63,7 @@ public final class RecordScrubber implements AutoCloseable {
                                 + ": stop it, delete the directory records in its data directory and start it, then it has"
                                 + " them from the others"
                         : what + ", and no other node that answers has them all. Do not delete them: bring the other"
-                                + " nodes back, or restore them from a backup, see docs/RECOVERY.md");
+                                + " nodes back, or restore them from a backup, see docs/operations/disaster-recovery.md");
     }
 
     /** Reads nothing after it returned. */

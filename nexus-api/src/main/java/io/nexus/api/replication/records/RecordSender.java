@@ -62,7 +62,8 @@ final class RecordSender implements Runnable {
             isIntact = false;
         }
         if (!isIntact) {
-            throw FlowControlledStream.status(Status.FAILED_PRECONDITION, "the records on this node's disk are wrong too");
+            throw FlowControlledStream.status(
+                    Status.FAILED_PRECONDITION, "the records on this node's disk are wrong too");
         }
     }
 }

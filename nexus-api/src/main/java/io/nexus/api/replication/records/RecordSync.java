@@ -178,7 +178,8 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
                 channel,
                 RecordFollow.newBuilder()
                         .setFrom(peers.selfId())
-                        .setVector(RecordSyncMapper.bytes(records.replica().state().vector()))
+                        .setVector(
+                                RecordSyncMapper.bytes(records.replica().state().vector()))
                         .build());
     }
 
@@ -214,7 +215,8 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
                 take(from, frame);
             }
             if (!frame.getState().isEmpty()) {
-                Statement statement = new Statement(UUID.fromString(from.peer()), RecordSyncMapper.state(frame.getState()));
+                Statement statement =
+                        new Statement(UUID.fromString(from.peer()), RecordSyncMapper.state(frame.getState()));
                 from.said(records.replica().diverges(statement) ? null : statement);
                 heard(from.peer(), statement);
             }

@@ -98,8 +98,8 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
 
         private void open(RecordFollow first) {
             try {
-                RecordTailSender opened =
-                        new RecordTailSender(records, RecordSyncMapper.vector(first.getVector()), out, serving, settings);
+                RecordTailSender opened = new RecordTailSender(
+                        records, RecordSyncMapper.vector(first.getVector()), out, serving, settings);
                 session = opened;
                 sessions.add(opened);
                 opened.open();

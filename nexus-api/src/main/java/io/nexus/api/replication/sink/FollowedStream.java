@@ -2,8 +2,8 @@ package io.nexus.api.replication.sink;
 
 import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.peer.v1.TailBatch;
-import io.nexus.api.replication.FollowState;
 import io.nexus.api.replication.FeedMapper;
+import io.nexus.api.replication.FollowState;
 import io.nexus.crdt.CorruptBytes;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Effect;

@@ -139,7 +139,8 @@ public final class SegmentRepair implements Runnable {
             }
         }
         RangePrint before = new RangePrint(KeyRange.ALL, own.rows(), own.digest());
-        RepairPlan plan = new RepairPlan(new SnapshotRows(snapshot, new ReadRateLimiter(BYTES_PER_SECOND)), before, goal);
+        RepairPlan plan =
+                new RepairPlan(new SnapshotRows(snapshot, new ReadRateLimiter(BYTES_PER_SECOND)), before, goal);
         Next next = plan.next();
         while (true) {
             if (next instanceof Next.Expand expand) {

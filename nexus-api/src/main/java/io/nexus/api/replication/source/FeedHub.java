@@ -1,9 +1,9 @@
 package io.nexus.api.replication.source;
 
+import io.nexus.api.replication.CorruptionListener;
 import io.nexus.api.replication.DigestComparison;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.FeedMetrics;
-import io.nexus.api.replication.CorruptionListener;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Digest;

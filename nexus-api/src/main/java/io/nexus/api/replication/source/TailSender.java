@@ -43,7 +43,11 @@ final class TailSender {
     private String follower = "";
     private boolean closed;
 
-    TailSender(FeedHub hub, FanoutLimiter fanout, ServerCallStreamObserver<TailBatch> out, ScheduledExecutorService serving) {
+    TailSender(
+            FeedHub hub,
+            FanoutLimiter fanout,
+            ServerCallStreamObserver<TailBatch> out,
+            ScheduledExecutorService serving) {
         this.hub = hub;
         this.fanout = fanout;
         this.out = out;

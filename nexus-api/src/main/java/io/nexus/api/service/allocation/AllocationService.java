@@ -1,24 +1,27 @@
 package io.nexus.api.service.allocation;
 
+import static io.nexus.api.common.concurrent.Futures.guarded;
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.MultiSegmentChange;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.TargetPins;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.lookup.PoolGroupLookups;
-import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.lookup.PoolGroupLookups;
+import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.SubscriberResolver;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.Token;
@@ -40,7 +43,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +56,6 @@ public final class AllocationService {
     private static final String UNKNOWN_POOL = "_unknown";
 
     private static final Demand OWNERS = new Demand(null, 0, true);
-
-    private static final int META = 0;
 
     /** The last one: the first attempt of this request was about an earlier allocation. */
     private static final Set<Reason> GONE =
@@ -83,7 +83,8 @@ public final class AllocationService {
         this.commands = new PoolCommands(finder, ports.router, ids);
         this.lookups = new PoolGroupLookups(ports.lookups, groups);
         this.resolver = new SubscriberResolver(ports.lookups, groups);
-        PoolGroupAccess groupPorts = new PoolGroupAccess(groups, finder, commands, ports.router, ids, ports.groupReader);
+        PoolGroupAccess groupPorts =
+                new PoolGroupAccess(groups, finder, commands, ports.router, ids, ports.groupReader);
         this.groupCalls = new PoolGroupCalls(groupPorts);
         this.outlooks = new DryRunService(groupPorts, resolver);
         this.meters = ports.meters;
@@ -132,7 +133,8 @@ public final class AllocationService {
      *
      * @param token null if the allocations were of several segments: a token is of one
      */
-    public record Released(List<AllocationView> holdings, @Nullable Token token) {
+    public record Released(
+            List<AllocationView> holdings, @Nullable Token token) {
         private Released requestedAs(String subscriber) {
             return new Released(
                     holdings.stream()
@@ -454,7 +456,7 @@ public final class AllocationService {
         long pinId = ids.of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());
         return lookups.bySubscriber(id, pool, OWNERS, deadlineNanos).thenCompose(answer -> {
             List<Allocation> selected = select.apply(answer.allocations());
-            return pins.retain(META, pinId, idempotency, selected, TargetPins::key, deadlineNanos)
+            return pins.retain(META_SEGMENT, pinId, idempotency, selected, TargetPins::key, deadlineNanos)
                     .thenApply(pinned -> {
                         if (answer.allocations().isEmpty() || (pinned.isEmpty() && !selected.isEmpty())) {
                             throw Problem.of(
@@ -515,14 +517,5 @@ public final class AllocationService {
         return done.outcome().allocations().stream()
                 .map(allocation -> new AllocationView(allocation, done.pool()))
                 .toList();
-    }
-
-    /** Bad input fails the future like everything else, and so does a fault of ours. */
-    public static <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> call) {
-        try {
-            return call.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.api.service.allocation;
 
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.directory.StorePoolDirectory;

@@ -1,6 +1,7 @@
 package io.nexus.api.service.allocation;
 
-import static io.nexus.api.service.allocation.AllocationService.guarded;
+import static io.nexus.api.common.concurrent.Futures.guarded;
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
@@ -9,9 +10,9 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
@@ -34,8 +35,6 @@ import java.util.stream.Collectors;
 public final class BngReleaseService {
     /** In one segment. */
     private static final int UNDER_WAY_MAX = 16;
-
-    private static final int META = 0;
 
     private final TargetPins pins;
     private final PoolDirectory directory;
@@ -91,14 +90,14 @@ public final class BngReleaseService {
                         .mapToLong(PoolEntry::instance)
                         .max()
                         .orElse(0);
-                return pins.pin(META, pinId, idempotency, List.of(newest), deadlineNanos)
+                return pins.pin(META_SEGMENT, pinId, idempotency, List.of(newest), deadlineNanos)
                         .thenCompose(first -> call.inAll(first.get(0)));
             }
             String id = RequestValidator.pool("pool_id", poolId);
             return groups.find(id, deadlineNanos)
                     .thenCompose(group -> group.isPresent()
                             ? pins.retain(
-                                            META,
+                                            META_SEGMENT,
                                             pinId,
                                             idempotency,
                                             group.get().pools(),

@@ -1,5 +1,6 @@
 package io.nexus.api.service.allocation;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
@@ -35,7 +36,7 @@ public final class DryRunService {
 
     /** One for each pool of a group, in the order in which an allocate asks them; of a pool one. */
     public CompletableFuture<List<DryRunResult>> foresee(Requests.Foresee request, long deadlineNanos) {
-        return AllocationService.guarded(() -> {
+        return Futures.guarded(() -> {
             Identity given = RequestValidator.identity(
                     request.subscriber(),
                     request.duid(),
@@ -69,7 +70,8 @@ public final class DryRunService {
         return all;
     }
 
-    private CompletableFuture<DryRunResult> of(String poolId, Identity owner, byte[] mac, String ip, long deadlineNanos) {
+    private CompletableFuture<DryRunResult> of(
+            String poolId, Identity owner, byte[] mac, String ip, long deadlineNanos) {
         CompletableFuture<PoolCommands.Done> asked = ports.commands()
                 .submit(
                         poolId,
@@ -77,7 +79,7 @@ public final class DryRunService {
                         pool -> new Command.Foresee(new Command.Allocate(
                                 pool.instance(), owner, mac, RequestValidator.requested(ip, pool.spec()), null, 0)),
                         deadlineNanos);
-        return PoolGroupAccess.either(
+        return Futures.either(
                 asked,
                 done -> CompletableFuture.completedFuture(new DryRunResult(poolId, (Foreseen) done.decided(), null)),
                 problem -> refused(poolId, problem));

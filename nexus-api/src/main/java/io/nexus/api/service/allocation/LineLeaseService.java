@@ -1,15 +1,16 @@
 package io.nexus.api.service.allocation;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
@@ -79,7 +80,7 @@ public final class LineLeaseService {
 
     /** From this node's replica. */
     public CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
-        return AllocationService.guarded(() -> ports.reader().unitsOf(subscriber));
+        return Futures.guarded(() -> ports.reader().unitsOf(subscriber));
     }
 
     /** The pools that this node knows. */
@@ -106,7 +107,7 @@ public final class LineLeaseService {
     /** Allocates under the first of the identities that the leader accepts for the login's line. */
     public CompletableFuture<Granted> login(Request request, List<Identity> identities, long deadlineNanos) {
         long startNanos = System.nanoTime();
-        return AllocationService.guarded(() -> ports.groups()
+        return Futures.guarded(() -> ports.groups()
                         .find(request.poolId, deadlineNanos)
                         .thenCompose(group -> login(request, group, identities.iterator(), deadlineNanos)))
                 .whenComplete(
@@ -136,7 +137,7 @@ public final class LineLeaseService {
                                 new AllocationView(done.outcome().allocations().get(0), done.pool()),
                                 done.outcome().changed(),
                                 done.token()));
-        return PoolGroupAccess.either(granted, CompletableFuture::completedFuture, problem -> {
+        return Futures.either(granted, CompletableFuture::completedFuture, problem -> {
             if (problem.reason() != Reason.VERSION_MISMATCH) {
                 throw problem.exception();
             }
@@ -155,8 +156,8 @@ public final class LineLeaseService {
     /** Returns the command's outcome, or nothing if the pool has been deleted. */
     public CompletableFuture<Optional<Outcome>> submit(
             String poolId, Function<PoolEntry, SessionCommand> command, long deadlineNanos) {
-        return PoolGroupAccess.either(
-                AllocationService.guarded(
+        return Futures.either(
+                Futures.guarded(
                         () -> ports.commands().submit(poolId, ports.ids().next(), command::apply, deadlineNanos)),
                 done -> CompletableFuture.completedFuture(Optional.of(done.decided())),
                 problem -> problem.reason() == Reason.NO_SUCH_POOL || problem.reason() == Reason.POOL_SEALED
@@ -167,10 +168,9 @@ public final class LineLeaseService {
     /** Stores a value under a key in a Raft group's log. Within the deduplication window, returns the first value stored. */
     public CompletableFuture<Long> remember(int segment, long key, long value, long deadlineNanos) {
         Command command = new DedupCommand.Once(new DedupCommand.Pin(List.of(value)), 0);
-        return AllocationService.guarded(() -> ports.router().submit(segment, key, command, deadlineNanos))
-                .thenApply(decided -> ((Outcome.Pinned) PoolCommands.accepted(decided))
-                        .targets()
-                        .get(0));
+        return Futures.guarded(() -> ports.router().submit(segment, key, command, deadlineNanos))
+                .thenApply(decided ->
+                        ((Outcome.Pinned) Outcomes.accepted(decided)).targets().get(0));
     }
 
     /** Counts the conflict and logs both sessions. */

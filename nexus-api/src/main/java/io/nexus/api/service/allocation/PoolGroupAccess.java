@@ -1,13 +1,13 @@
 package io.nexus.api.service.allocation;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.error.Problems;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.Token;
@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What calls to pool groups are made of: the group's home, its pools, and what this node knows. Thread-safe, never blocks. */
@@ -131,8 +130,8 @@ public record PoolGroupAccess(
     CompletableFuture<Told> home(Found group, long commandId, Command command, long deadlineNanos) {
         return router.submit(group.entry.home(), commandId, command, deadlineNanos)
                 .thenApply(decided -> {
-                    List<Allocation> seats = ((Outcome.Accepted) PoolCommands.accepted(decided)).allocations();
-                    return new Told(seats.stream().findFirst(), decided.token(), PoolCommands.isReplay(decided));
+                    List<Allocation> seats = ((Outcome.Accepted) Outcomes.accepted(decided)).allocations();
+                    return new Told(seats.stream().findFirst(), decided.token(), Outcomes.isReplay(decided));
                 });
     }
 
@@ -156,15 +155,5 @@ public record PoolGroupAccess(
     /** True if what was meant has ended, or its pool has. */
     static boolean isGone(Problem problem) {
         return GONE.contains(problem.reason());
-    }
-
-    /** Goes on with the problem that a future failed with. */
-    public static <T, R> CompletableFuture<R> either(
-            CompletableFuture<T> future,
-            Function<T, CompletableFuture<R>> then,
-            Function<Problem, CompletableFuture<R>> otherwise) {
-        return future.handle(
-                        (value, thrown) -> thrown == null ? then.apply(value) : otherwise.apply(Problems.of(thrown)))
-                .thenCompose(Function.identity());
     }
 }

@@ -1,8 +1,9 @@
 package io.nexus.api.service.allocation;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.allocation.AllocationService.Granted;
@@ -76,7 +77,8 @@ final class PoolGroupAllocator {
         this.commandId = wish.commandId();
     }
 
-    static CompletableFuture<Granted> start(PoolGroupAccess ports, GroupEntry group, AllocationSpec wish, long deadlineNanos) {
+    static CompletableFuture<Granted> start(
+            PoolGroupAccess ports, GroupEntry group, AllocationSpec wish, long deadlineNanos) {
         return ports.resolve(group, deadlineNanos).thenCompose(found -> {
             PoolGroupAllocator walk = new PoolGroupAllocator(ports, found, wish, deadlineNanos);
             walk.choosePools();
@@ -112,7 +114,7 @@ final class PoolGroupAllocator {
         if (!pins || !isElsewhere) {
             return follow(known);
         }
-        return PoolGroupAccess.either(
+        return Futures.either(
                 askSeat(pools.get(0), TargetPins.deadline(wish.idempotency(), deadlineNanos)), this::told, problem -> {
                     if (problem.reason() == Reason.NO_SUCH_ALLOCATION) {
                         return follow(new PoolGroupReader.Known(null, known.held(), known.rights()));
@@ -167,7 +169,7 @@ final class PoolGroupAllocator {
 
     /** What is this node's word only: the pool itself says whether there is something to come back to. */
     private CompletableFuture<Granted> comeBack(PoolEntry pool) {
-        return PoolGroupAccess.either(
+        return Futures.either(
                 ports.commands()
                         .submit(
                                 pool.spec().id(),
@@ -190,7 +192,7 @@ final class PoolGroupAllocator {
         if (pool == null) {
             return drop(seat);
         }
-        return PoolGroupAccess.either(
+        return Futures.either(
                 ports.commands()
                         .submit(
                                 pool.spec().id(),
@@ -242,20 +244,21 @@ final class PoolGroupAllocator {
                             now.poolId())
                     .exception());
         }
-        return CompletableFuture.completedFuture(new Granted(new AllocationView(now, done.pool()), isNew, done.token()));
+        return CompletableFuture.completedFuture(
+                new Granted(new AllocationView(now, done.pool()), isNew, done.token()));
     }
 
     /** The claim is of something that has ended, or is not of the group any more. */
     private CompletableFuture<Granted> drop(Allocation seat) {
         unpin();
-        return PoolGroupAccess.either(
+        return Futures.either(
                 ports.claim(group, wish.owner(), SeatCommand.Holding.of(seat), null, deadlineNanos),
                 told -> told.seat().isPresent() ? sits(told.seat().get()) : next(0),
                 this::changed);
     }
 
     private CompletableFuture<Granted> claim(SeatCommand.@Nullable Holding expected, Allocation given) {
-        return PoolGroupAccess.either(
+        return Futures.either(
                 ports.claim(group, wish.owner(), expected, given, deadlineNanos),
                 told -> {
                     if (told.seat().isEmpty()) {
@@ -307,7 +310,7 @@ final class PoolGroupAllocator {
         PoolEntry pool = pools.get((first + index) % pools.size());
         if (group.isHome(pool)) {
             homeAsked = true;
-            return PoolGroupAccess.either(
+            return Futures.either(
                     ports.commands()
                             .submit(
                                     pool.spec().id(),
@@ -324,14 +327,14 @@ final class PoolGroupAllocator {
         Allocation seat = done.outcome().allocations().get(0);
         PoolEntry pool = group.pool(seat.instance());
         return pool != null && group.isHome(pool)
-                ? CompletableFuture.completedFuture(
-                        new Granted(new AllocationView(seat, pool), done.outcome().changed(), done.token()))
+                ? CompletableFuture.completedFuture(new Granted(
+                        new AllocationView(seat, pool), done.outcome().changed(), done.token()))
                 : told(new PoolGroupAccess.Told(Optional.of(seat), done.token(), done.isReplay()));
     }
 
     /** Before anything is offered elsewhere: the home may know of a seat. */
     private CompletableFuture<Granted> askHome(PoolEntry pool, Supplier<CompletableFuture<Granted>> withoutSeat) {
-        return PoolGroupAccess.either(
+        return Futures.either(
                 askSeat(pool, deadlineNanos),
                 this::told,
                 problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION ? withoutSeat.get() : changed(problem));
@@ -382,7 +385,7 @@ final class PoolGroupAllocator {
     }
 
     private CompletableFuture<Granted> offer(PoolEntry pool, int index) {
-        return PoolGroupAccess.either(
+        return Futures.either(
                 ports.commands()
                         .submit(
                                 pool.spec().id(),

@@ -1,8 +1,9 @@
 package io.nexus.api.service.allocation;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.AllocationView;
+import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
@@ -157,7 +158,7 @@ final class PoolGroupCalls {
         if (tried == null || group.pool(tried.instance()) == null) {
             return atTold(group, owner, known, null, ids, deed, deadlineNanos, 1);
         }
-        return PoolGroupAccess.either(
+        return Futures.either(
                 perform(group, tried, ids, deed, deadlineNanos),
                 CompletableFuture::completedFuture,
                 problem -> PoolGroupAccess.isGone(problem)
@@ -175,7 +176,7 @@ final class PoolGroupCalls {
             Deed deed,
             long deadlineNanos,
             int round) {
-        return PoolGroupAccess.either(
+        return Futures.either(
                 ports.seat(group, owner, deadlineNanos),
                 told -> {
                     Allocation seat = told.seat()
@@ -199,7 +200,7 @@ final class PoolGroupCalls {
             Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos, int round) {
         Idempotency idempotency = ids.idempotency();
         long questionDeadline = ids.isEnd() ? deadlineNanos : TargetPins.deadline(idempotency, deadlineNanos);
-        return PoolGroupAccess.either(
+        return Futures.either(
                 ports.seatOnce(group, owner, ids.seat(), idempotency, questionDeadline),
                 told -> usable(group, told, ids, deadlineNanos)
                         .thenCompose(usable -> usable.map(seat -> perform(group, seat, ids, deed, deadlineNanos))

@@ -1,5 +1,7 @@
 package io.nexus.api.service.directory;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
@@ -19,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * the meta group. Thread-safe, never blocks.
  */
 public final class PoolFinder {
-    private static final int META = 0;
     private static final long KEEP_NANOS = 1_000_000_000L;
     private static final int KEPT_MAX = 10_000;
 
@@ -59,7 +60,7 @@ public final class PoolFinder {
 
     /** The entry by the word of the meta group's owner. */
     public CompletableFuture<PoolEntry> ask(String field, String poolId, long deadlineNanos) {
-        return router.submit(META, ids.next(), new Command.FindPool(poolId), deadlineNanos)
+        return router.submit(META_SEGMENT, ids.next(), new Command.FindPool(poolId), deadlineNanos)
                 .thenApply(decided -> {
                     if (decided.outcome() instanceof Outcome.Accepted accepted && accepted.pool() != null) {
                         keep(poolId, accepted.pool());

@@ -1,5 +1,7 @@
 package io.nexus.api.service.directory;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.statemachine.command.CatalogueCommand.FindGroup;
@@ -17,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * meta group's owner, which is kept for a second. Thread-safe, never blocks.
  */
 public final class PoolGroupFinder {
-    private static final int META = 0;
     private static final long KEEP_NANOS = 1_000_000_000L;
     private static final int KEPT_MAX = 10_000;
 
@@ -101,13 +102,14 @@ public final class PoolGroupFinder {
 
     /** By the word of the meta group's owner. */
     public CompletableFuture<Optional<GroupEntry>> ask(String id, long deadlineNanos) {
-        return router.submit(META, ids.next(), new FindGroup(id), deadlineNanos).thenApply(decided -> {
-            Optional<GroupEntry> group = decided.outcome() instanceof Outcome.GroupAccepted accepted
-                    ? Optional.of(accepted.group())
-                    : Optional.empty();
-            keep(id, group);
-            return group;
-        });
+        return router.submit(META_SEGMENT, ids.next(), new FindGroup(id), deadlineNanos)
+                .thenApply(decided -> {
+                    Optional<GroupEntry> group = decided.outcome() instanceof Outcome.GroupAccepted accepted
+                            ? Optional.of(accepted.group())
+                            : Optional.empty();
+                    keep(id, group);
+                    return group;
+                });
     }
 
     public void keep(String id, Optional<GroupEntry> group) {

@@ -1,5 +1,7 @@
 package io.nexus.api.service.directory;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.replication.FeedListener;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
@@ -33,7 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorePoolDirectory.class);
-    private static final int META = 0;
     private static final List<Byte> KINDS =
             List.of(RowKeys.POOL, RowKeys.COUNTERS, RowKeys.CUTOFFS, RowKeys.RESTORATION);
 
@@ -80,7 +81,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     /** Reads what the store has; before the first step. Blocks on disk. */
     public void start() {
-        for (int segment = META; segment <= segments; segment++) {
+        for (int segment = META_SEGMENT; segment <= segments; segment++) {
             onInstalled(segment);
         }
     }
@@ -170,7 +171,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     @Override
     public void onStep(Step step) {
-        if (step.stream() == META) {
+        if (step.stream() == META_SEGMENT) {
             further.learn(step.changes());
         }
         for (RowChange change : step.changes()) {
@@ -194,7 +195,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     public void onInstalled(int segment) {
         SegmentStore rows = store.segment(segment);
         synchronized (writing) {
-            if (segment == META) {
+            if (segment == META_SEGMENT) {
                 further.readAnew(rows);
                 readCatalogue(rows);
                 return;
@@ -210,7 +211,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private void readCatalogue(SegmentStore rows) {
         Set<Integer> gone = new HashSet<>(catalogue.keySet());
         rows.scan(RowKeys.allOf(RowKeys.ENTRY), (key, value) -> {
-            learn(META, key, value);
+            learn(META_SEGMENT, key, value);
             gone.remove(RowKeys.instance(key));
         });
         gone.forEach(instance -> learnEntry(instance, null));

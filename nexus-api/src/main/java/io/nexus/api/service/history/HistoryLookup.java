@@ -1,5 +1,7 @@
 package io.nexus.api.service.history;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.history.HistoryReader.Past;
@@ -8,12 +10,12 @@ import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.api.service.lookup.Lookups.PastAnswer;
 import io.nexus.api.service.lookup.Lookups.PastQuestion;
-import io.nexus.api.service.read.ReplicaFreshness;
-import io.nexus.api.service.read.PartialLookupResult.Part;
-import io.nexus.api.service.read.LookupQuery;
 import io.nexus.api.service.read.BarrierReader;
 import io.nexus.api.service.read.BarrierReader.Level;
 import io.nexus.api.service.read.LocalReplicas;
+import io.nexus.api.service.read.LookupQuery;
+import io.nexus.api.service.read.PartialLookupResult.Part;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.PoolEntry;
@@ -31,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * them; else they are read when they are level with their owners. Thread-safe, never blocks.
  */
 public final class HistoryLookup {
-    private static final int META = 0;
-
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final LocalLookups.Sources sources;
@@ -107,7 +107,7 @@ public final class HistoryLookup {
         plan.segments()
                 .filter(segment -> !plan.isLone(segment) && cluster.stalenessMillis(segment) < 0)
                 .forEach(concerned::add);
-        return concerned.isEmpty() ? Set.of(META) : concerned;
+        return concerned.isEmpty() ? Set.of(META_SEGMENT) : concerned;
     }
 
     /** That nobody had it is said only by copies that are level with their owners. */
@@ -125,7 +125,7 @@ public final class HistoryLookup {
     }
 
     private static PastAnswer answer(Past past, List<AsOf> asOf) {
-        Set<Integer> read = past.segments().isEmpty() ? Set.of(META) : past.segments();
+        Set<Integer> read = past.segments().isEmpty() ? Set.of(META_SEGMENT) : past.segments();
         return new PastAnswer(
                 past.tenures(),
                 past.reservations(),

@@ -1,6 +1,6 @@
 package io.nexus.api.service.lookup;
 
-import static io.nexus.api.service.allocation.AllocationService.guarded;
+import static io.nexus.api.common.concurrent.Futures.guarded;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.LeadershipCheck;
@@ -11,16 +11,16 @@ import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.HistoryLookup;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
-import io.nexus.api.service.read.LinearizableReader;
-import io.nexus.api.service.read.LookupQuery;
-import io.nexus.api.service.read.ReadBarrier;
 import io.nexus.api.service.read.BarrierReader;
-import io.nexus.api.service.read.LocalReplicas;
-import io.nexus.api.service.read.LeaderReads;
-import io.nexus.api.service.read.ReadBarrierBatcher;
-import io.nexus.api.service.read.PositionWaiters;
-import io.nexus.api.service.read.StoreReader;
 import io.nexus.api.service.read.ConsistencyTokenValidator;
+import io.nexus.api.service.read.LeaderReads;
+import io.nexus.api.service.read.LinearizableReader;
+import io.nexus.api.service.read.LocalReplicas;
+import io.nexus.api.service.read.LookupQuery;
+import io.nexus.api.service.read.PositionWaiters;
+import io.nexus.api.service.read.ReadBarrier;
+import io.nexus.api.service.read.ReadBarrierBatcher;
+import io.nexus.api.service.read.StoreReader;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.PoolEntry;
@@ -199,7 +199,10 @@ public final class LocalLookups implements Lookups {
     }
 
     private CompletableFuture<Explanation> explain(
-            LookupQuery inquiry, Supplier<Set<Integer>> concerned, Supplier<List<UnitView>> reading, long deadlineNanos) {
+            LookupQuery inquiry,
+            Supplier<Set<Integer>> concerned,
+            Supplier<List<UnitView>> reading,
+            long deadlineNanos) {
         return level.read(inquiry, Demand.LOCAL, concerned, reading, deadlineNanos)
                 .thenApply(found -> new Explanation(found.read(), found.asOf()));
     }

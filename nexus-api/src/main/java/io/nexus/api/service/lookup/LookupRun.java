@@ -1,18 +1,20 @@
 package io.nexus.api.service.lookup;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.lookup.Lookups.Answer;
 import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.read.ConsistencyTokenValidator;
+import io.nexus.api.service.read.LeaderReads;
 import io.nexus.api.service.read.LinearizableReader.Word;
-import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.service.read.LocalReplicas;
+import io.nexus.api.service.read.LookupQuery;
 import io.nexus.api.service.read.PartialLookupResult;
 import io.nexus.api.service.read.PartialLookupResult.Part;
-import io.nexus.api.service.read.LookupQuery;
-import io.nexus.api.service.read.LocalReplicas;
-import io.nexus.api.service.read.LeaderReads;
 import io.nexus.api.service.read.ReadBarrierBatcher;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.StoreReader;
-import io.nexus.api.service.read.ConsistencyTokenValidator;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
@@ -35,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * as something of the answer is too old, or nothing was found and an owner concerned has not said so.
  */
 public final class LookupRun {
-    private static final int META = 0;
     /** So long this node waits for a write before it asks the owner. */
     public static final long TOKEN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** How long the owner is waited for where a copy that may be wrong could answer. */
@@ -209,18 +210,19 @@ public final class LookupRun {
         Set<Integer> unasked = new TreeSet<>(question.concerned);
         unasked.removeAll(gathered.confirmed());
         if (unasked.isEmpty() && !gathered.poolOpen()) {
-            boolean isListKnown = gathered.confirmed().contains(META);
+            boolean isListKnown = gathered.confirmed().contains(META_SEGMENT);
             unasked.addAll(question.all);
             unasked.addAll(isListKnown ? reader.segments() : Set.of());
             unasked.removeAll(gathered.confirmed());
             if (unasked.isEmpty() && !isListKnown && ReplicaFreshness.isCatalogueOld(sources.cluster())) {
-                unasked.add(META); // there may be a segment that this node has not heard of
+                unasked.add(META_SEGMENT); // there may be a segment that this node has not heard of
             }
         }
         return unasked;
     }
 
-    private CompletableFuture<PartialLookupResult> ask(PartialLookupResult before, Set<Integer> segments, boolean stale, long patience) {
+    private CompletableFuture<PartialLookupResult> ask(
+            PartialLookupResult before, Set<Integer> segments, boolean stale, long patience) {
         long now = System.nanoTime();
         long deadline = now + Math.min(question.deadlineNanos - now, patience);
         Reason otherwise = stale ? Reason.STALE_READ : Reason.OWNER_UNREACHABLE;
@@ -235,8 +237,8 @@ public final class LookupRun {
     /** If the catalogue's owner was asked: waits until this node's copy is as far as it was. */
     private CompletableFuture<List<Word>> withCatalogue(List<Word> words) {
         for (Word word : words) {
-            if (word.segment() == META) {
-                Token then = new Token(META, word.incarnation(), word.seq());
+            if (word.segment() == META_SEGMENT) {
+                Token then = new Token(META_SEGMENT, word.incarnation(), word.seq());
                 return sources.waiters()
                         .await(then, TOKEN_WAIT_NANOS)
                         .thenApplyAsync(

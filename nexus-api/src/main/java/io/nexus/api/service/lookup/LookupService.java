@@ -1,16 +1,16 @@
 package io.nexus.api.service.lookup;
 
-import static io.nexus.api.service.allocation.AllocationService.guarded;
+import static io.nexus.api.common.concurrent.Futures.guarded;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.history.ReservationPeriod;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.history.HistoryEntry;
+import io.nexus.api.service.history.ReservationPeriod;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
 import io.nexus.statemachine.model.AddressText;
@@ -82,7 +82,8 @@ public final class LookupService {
 
     /** What the subscriber holds as far as this node knows: no owner is waited for, also where nothing is found. */
     public CompletableFuture<List<AllocationView>> known(String subscriber) {
-        return guarded(() -> lookups.known(RequestValidator.subscriber(subscriber))).thenApply(this::holdings);
+        return guarded(() -> lookups.known(RequestValidator.subscriber(subscriber)))
+                .thenApply(this::holdings);
     }
 
     /**
@@ -133,7 +134,8 @@ public final class LookupService {
      * nobody is known to have had it, and the owner may know somebody.
      */
     public CompletableFuture<WhoHad> whoHad(Requests.Past past, Requests.Freshness freshness, long deadlineNanos) {
-        return guarded(() -> lookups.past(RequestValidator.past(past), RequestValidator.demand(freshness), deadlineNanos))
+        return guarded(() ->
+                        lookups.past(RequestValidator.past(past), RequestValidator.demand(freshness), deadlineNanos))
                 .thenApply(found -> new WhoHad(
                         found.tenures(),
                         found.reservations(),
@@ -149,7 +151,8 @@ public final class LookupService {
      * @param units empty: no pool has the address, or the subscriber has nothing and no right to anything
      * @param outlooks for a subscriber in a pool: what it would be given there now
      */
-    public record Explained(List<UnitView> units, List<DryRunResult> outlooks, List<Lookups.AsOf> asOf, String answeredBy) {
+    public record Explained(
+            List<UnitView> units, List<DryRunResult> outlooks, List<Lookups.AsOf> asOf, String answeredBy) {
         /** Only of the pools that these are about. */
         public Explained with(List<DryRunResult> further) {
             List<UnitView> there = units.stream()
@@ -166,7 +169,8 @@ public final class LookupService {
      * @param space empty: the default space
      */
     public CompletableFuture<Explained> explainAddress(String ip, String space, long deadlineNanos) {
-        return guarded(() -> lookups.explain(RequestValidator.space(space), RequestValidator.address(ip), deadlineNanos))
+        return guarded(() ->
+                        lookups.explain(RequestValidator.space(space), RequestValidator.address(ip), deadlineNanos))
                 .thenApply(found -> {
                     if (found.units().isEmpty()) {
                         requireNarrow(ip, space);

@@ -2,8 +2,8 @@ package io.nexus.api.service.lookup;
 
 import io.nexus.api.replication.records.RecordAge;
 import io.nexus.api.replication.records.Records;
-import io.nexus.api.service.history.ReservationPeriod;
 import io.nexus.api.service.history.HistoryEntry;
+import io.nexus.api.service.history.ReservationPeriod;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
 import io.nexus.crdt.Token;

@@ -1,7 +1,7 @@
 package io.nexus.api.service.lookup;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problems;
-import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.statemachine.model.AddressText;
@@ -119,7 +119,7 @@ public final class SubscriberResolver {
     /** A failed lookup does not fail the write, which has its own retries and reports its own error. */
     private CompletableFuture<List<Allocation>> lookup(
             String id, String poolId, Demand demand, List<Allocation> fallback, long deadlineNanos) {
-        return AllocationService.guarded(() -> grouped.bySubscriber(id, poolId, demand, deadlineNanos))
+        return Futures.guarded(() -> grouped.bySubscriber(id, poolId, demand, deadlineNanos))
                 .handle((answer, thrown) -> answer == null ? fallback : answer.allocations());
     }
 

@@ -1,9 +1,9 @@
 package io.nexus.api.service.pool;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.allocation.PoolGroupAccess;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.statemachine.command.Command;
@@ -70,7 +70,7 @@ final class DefaultGatewayCheck {
         return requireFree(gateway, changed, deadlineNanos)
                 .thenCompose(
                         free -> commands.submitOnce(now.id(), ids.next(), Idempotency.NONE, reserve, deadlineNanos))
-                .thenCompose(reserved -> PoolGroupAccess.either(
+                .thenCompose(reserved -> Futures.either(
                         change.get(),
                         done -> commands.submitOnce(now.id(), ids.next(), Idempotency.NONE, unreserve, deadlineNanos)
                                 .handle((ended, late) -> done),

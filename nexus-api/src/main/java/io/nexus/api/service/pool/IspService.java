@@ -1,13 +1,15 @@
 package io.nexus.api.service.pool;
 
-import static io.nexus.api.service.allocation.AllocationService.guarded;
+import static io.nexus.api.common.concurrent.Futures.guarded;
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
@@ -44,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * the meta group's owner only. Thread-safe, never blocks; futures fail with ProblemException.
  */
 public final class IspService {
-    private static final int META = 0;
     private static final int ANY = -1;
 
     private final CatalogueDirectory directory;
@@ -117,7 +118,7 @@ public final class IspService {
                     .call("put isp", spec.id(), idempotency, deadlineNanos, body)
                     .submit(command)
                     .thenApply(decided -> {
-                        Outcome.IspAccepted accepted = (Outcome.IspAccepted) PoolCommands.accepted(decided);
+                        Outcome.IspAccepted accepted = (Outcome.IspAccepted) Outcomes.accepted(decided);
                         return new Written(accepted.isp(), accepted.changed() && !isKnown, decided.token());
                     });
         });
@@ -156,7 +157,7 @@ public final class IspService {
                     .call("delete isp", id, idempotency, deadlineNanos, ifRevision)
                     .submit(command)
                     .thenApply(decided -> {
-                        PoolCommands.accepted(decided);
+                        Outcomes.accepted(decided);
                         return decided.token();
                     });
         });
@@ -170,24 +171,29 @@ public final class IspService {
     }
 
     private CompletableFuture<Read> read(String id, ReplicaFreshness copies, long deadlineNanos) {
-        AsOf here = copies.of(META);
+        AsOf here = copies.of(META_SEGMENT);
         IspEntry known = directory.isp(id);
         if (known != null) {
             return CompletableFuture.completedFuture(new Read(known, here, ages.selfId()));
         }
-        return router.submit(META, ids.next(), new FindIsp(id), deadlineNanos).thenApply(decided -> {
-            refuse(decided);
-            return new Read(
-                    ((Outcome.IspAccepted) decided.outcome()).isp(),
-                    new AsOf(
-                            META, decided.token().incarnation(), decided.token().seq(), 0, Role.OWNER),
-                    ages.selfId());
-        });
+        return router.submit(META_SEGMENT, ids.next(), new FindIsp(id), deadlineNanos)
+                .thenApply(decided -> {
+                    refuse(decided);
+                    return new Read(
+                            ((Outcome.IspAccepted) decided.outcome()).isp(),
+                            new AsOf(
+                                    META_SEGMENT,
+                                    decided.token().incarnation(),
+                                    decided.token().seq(),
+                                    0,
+                                    Role.OWNER),
+                            ages.selfId());
+                });
     }
 
     public CompletableFuture<Listed> list(Requests.Freshness freshness, long deadlineNanos) {
         return ages.catalogueOnce(freshness, deadlineNanos).thenApply(copies -> {
-            AsOf here = copies.of(META);
+            AsOf here = copies.of(META_SEGMENT);
             return new Listed(directory.isps(), here, ages.selfId());
         });
     }
@@ -235,7 +241,7 @@ public final class IspService {
 
     private static void refuse(CommandResult decided) {
         if (decided.outcome() instanceof Outcome.Rejected rejected) {
-            throw PoolCommands.problem(rejected);
+            throw Outcomes.problem(rejected);
         }
     }
 }

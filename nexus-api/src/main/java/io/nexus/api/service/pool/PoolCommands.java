@@ -1,8 +1,10 @@
 package io.nexus.api.service.pool;
 
+import static io.nexus.api.service.Outcomes.isReplay;
+import static io.nexus.api.service.Outcomes.problem;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.directory.PoolFinder;
@@ -96,23 +98,6 @@ public final class PoolCommands {
                     }
                     return decided.outcome();
                 });
-    }
-
-    /** The outcome, or that of the first attempt for a replay. Throws a {@code ProblemException} for a rejection. */
-    public static Outcome accepted(CommandResult decided) {
-        Outcome outcome = Outcome.Replayed.unwrap(decided.outcome());
-        if (outcome instanceof Outcome.Rejected rejected) {
-            throw problem(rejected);
-        }
-        return outcome;
-    }
-
-    public static boolean isReplay(CommandResult decided) {
-        return decided.outcome() instanceof Outcome.Replayed;
-    }
-
-    public static RuntimeException problem(Outcome.Rejected rejected) {
-        return new Problem(rejected.reason(), rejected.detail(), rejected.field(), null).exception();
     }
 
     private static RuntimeException halfDeleted(PoolEntry pool) {

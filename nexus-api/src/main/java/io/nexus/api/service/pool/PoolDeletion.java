@@ -1,10 +1,13 @@
 package io.nexus.api.service.pool;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Outcomes;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.CatalogueCommand.BeginRemoval;
 import io.nexus.statemachine.command.CatalogueCommand.GiveUpRemoval;
@@ -25,7 +28,6 @@ import java.util.function.Function;
  * never blocks.
  */
 final class PoolDeletion {
-    private static final int META = 0;
     /** Half as long as a deletion counts that nobody finishes: told later, it could clear one that has ended the pool since. */
     private static final long GIVE_UP_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -54,7 +56,7 @@ final class PoolDeletion {
      */
     CompletableFuture<Token> run(PoolEntry pool, long deadlineNanos) {
         long request = ids.next();
-        return submit(META, new BeginRemoval(pool.instance(), request), deadlineNanos)
+        return submit(META_SEGMENT, new BeginRemoval(pool.instance(), request), deadlineNanos)
                 .exceptionallyCompose(thrown -> {
                     Problem why = Problems.of(thrown);
                     boolean mayBegin = why.reason() == Reason.OUTCOME_UNKNOWN; // and nobody would go on then
@@ -71,7 +73,7 @@ final class PoolDeletion {
                             });
                 })
                 .thenCompose(ended ->
-                        router.submit(META, ids.next(), new Command.RemovePool(pool.instance()), deadlineNanos))
+                        router.submit(META_SEGMENT, ids.next(), new Command.RemovePool(pool.instance()), deadlineNanos))
                 .thenApply(PoolDeletion::token);
     }
 
@@ -104,7 +106,7 @@ final class PoolDeletion {
 
     /** Again and again while the catalogue does not get it: the outage that made a request fail may last. */
     private CompletableFuture<Outcome> tell(GiveUpRemoval command, long untilNanos) {
-        return submit(META, command, System.nanoTime() + TRY_NANOS).exceptionallyCompose(thrown -> {
+        return submit(META_SEGMENT, command, System.nanoTime() + TRY_NANOS).exceptionallyCompose(thrown -> {
             Problem why = Problems.of(thrown);
             if (!NOT_HEARD.contains(why.reason()) || untilNanos - System.nanoTime() <= 0) {
                 return failed(why);
@@ -130,7 +132,7 @@ final class PoolDeletion {
 
     private static void refuse(Outcome outcome) {
         if (outcome instanceof Rejected rejected) {
-            throw PoolCommands.problem(rejected);
+            throw Outcomes.problem(rejected);
         }
     }
 }

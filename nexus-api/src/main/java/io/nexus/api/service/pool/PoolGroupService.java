@@ -1,19 +1,21 @@
 package io.nexus.api.service.pool;
 
-import static io.nexus.api.service.allocation.AllocationService.guarded;
+import static io.nexus.api.common.concurrent.Futures.guarded;
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -37,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Pool groups: the catalogue (meta group) says which exist. Thread-safe, never blocks; futures fail with ProblemException. */
 public final class PoolGroupService {
-    private static final int META = 0;
-
     private final CatalogueDirectory directory;
     private final PoolDirectory pools;
     private final ReplicaFreshness ages;
@@ -132,8 +132,8 @@ public final class PoolGroupService {
                         .call("delete group", id, idempotency, deadlineNanos)
                         .submit(new RemoveGroup(group.instance())))
                 .thenApply(decided -> {
-                    PoolCommands.accepted(decided);
-                    if (!PoolCommands.isReplay(decided)) {
+                    Outcomes.accepted(decided);
+                    if (!Outcomes.isReplay(decided)) {
                         finder.keep(id, Optional.empty());
                     }
                     return decided.token();
@@ -189,7 +189,7 @@ public final class PoolGroupService {
 
     /** The catalogue, and where their pools are. */
     private Set<Integer> segments(List<GroupEntry> groups) {
-        Set<Integer> segments = new TreeSet<>(Set.of(META));
+        Set<Integer> segments = new TreeSet<>(Set.of(META_SEGMENT));
         groups.stream()
                 .flatMap(group -> group.pools().stream())
                 .map(pools::byId)
@@ -209,13 +209,13 @@ public final class PoolGroupService {
                             && rejected.reason() == Reason.NO_SUCH_POOL) {
                         throw noSuchGroup(id);
                     }
-                    return ((Outcome.GroupAccepted) PoolCommands.accepted(found)).group();
+                    return ((Outcome.GroupAccepted) Outcomes.accepted(found)).group();
                 });
     }
 
     private Written written(CommandResult decided) {
-        Outcome.GroupAccepted accepted = (Outcome.GroupAccepted) PoolCommands.accepted(decided);
-        if (!PoolCommands.isReplay(decided)) {
+        Outcome.GroupAccepted accepted = (Outcome.GroupAccepted) Outcomes.accepted(decided);
+        if (!Outcomes.isReplay(decided)) {
             finder.keep(accepted.group().id(), Optional.of(accepted.group()));
         }
         return new Written(view(accepted.group()), accepted.changed(), decided.token());

@@ -76,12 +76,13 @@ public final class PoolReader {
         return once(asked, freshness, deadlineNanos).thenCompose(copies -> {
             Map<Integer, AsOf> before = copies.now();
             return lookups.reservations(poolId)
-                    .thenApply(
-                            found -> new ReservationsSeen(found, ReplicaFreshness.pick(before, pools.known(asked).stream())));
+                    .thenApply(found ->
+                            new ReservationsSeen(found, ReplicaFreshness.pick(before, pools.known(asked).stream())));
         });
     }
 
-    private CompletableFuture<ReplicaFreshness> once(List<String> asked, Requests.Freshness freshness, long deadlineNanos) {
+    private CompletableFuture<ReplicaFreshness> once(
+            List<String> asked, Requests.Freshness freshness, long deadlineNanos) {
         boolean isKnown = !pools.known(asked).isEmpty();
         return pools.ages().once(freshness, isKnown, () -> concerned(pools.known(asked)), deadlineNanos);
     }

@@ -65,7 +65,9 @@ public final class PoolRequestValidator {
     private static PoolOptions options(Requests.PoolOptions given) {
         String attribute = given.radiusAttribute();
         return new PoolOptions(
-                attribute.isEmpty() ? null : RequestValidator.value("radius_attribute", RadiusAttribute.parse(attribute)),
+                attribute.isEmpty()
+                        ? null
+                        : RequestValidator.value("radius_attribute", RadiusAttribute.parse(attribute)),
                 given.allAddresses());
     }
 

@@ -1,18 +1,19 @@
 package io.nexus.api.service.pool;
 
-import static io.nexus.api.service.allocation.AllocationService.guarded;
+import static io.nexus.api.common.concurrent.Futures.guarded;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Timeline;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.allocation.PoolGroupAccess;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
 import io.nexus.api.service.directory.PoolFinder;
@@ -158,7 +159,7 @@ public final class PoolService {
     /** Tells the pool's segment of the entry that the catalogue answered. A replay does too: the first attempt may have stopped before. */
     private CompletableFuture<PoolView> open(CommandResult decided, long deadlineNanos) {
         PoolEntry entry = Objects.requireNonNull(accepted(decided).pool(), "the catalogue answers the entry");
-        boolean isReplay = PoolCommands.isReplay(decided);
+        boolean isReplay = Outcomes.isReplay(decided);
         if (!isReplay) {
             finder.keep(entry.spec().id(), entry);
         }
@@ -196,7 +197,7 @@ public final class PoolService {
             // Look for a receipt first: the gateway check reserves an address before the catalogue is written.
             return call.submit(new Command.Tick()).thenCompose(earlier -> {
                 accepted(earlier);
-                return PoolCommands.isReplay(earlier)
+                return Outcomes.isReplay(earlier)
                         ? changed(earlier, deadlineNanos)
                         : update(change, id, call, UPDATES_MAX, deadlineNanos);
             });
@@ -209,7 +210,7 @@ public final class PoolService {
             PoolSpec wanted = PoolUpdateValidator.changed(entry.spec(), change);
             requireFeatureLevel(wanted);
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
-            return PoolGroupAccess.either(
+            return Futures.either(
                     gateways.whileFree(
                             entry,
                             wanted,
@@ -353,7 +354,9 @@ public final class PoolService {
                             claimant)
                     .thenApply(done -> new Reserved(
                             new UnitReader.Reservation(
-                                    RequestValidator.unit(request.ip(), done.pool().spec()), claimant),
+                                    RequestValidator.unit(
+                                            request.ip(), done.pool().spec()),
+                                    claimant),
                             done.outcome().changed(),
                             done.token()));
         });
@@ -394,6 +397,6 @@ public final class PoolService {
     }
 
     private static Outcome.Accepted accepted(CommandResult decided) {
-        return (Outcome.Accepted) PoolCommands.accepted(decided);
+        return (Outcome.Accepted) Outcomes.accepted(decided);
     }
 }

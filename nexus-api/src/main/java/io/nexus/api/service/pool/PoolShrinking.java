@@ -1,5 +1,7 @@
 package io.nexus.api.service.pool;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.directory.PoolFinder;
@@ -14,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
  */
 public final class PoolShrinking {
-    private static final int META = 0;
-
     private final PoolFinder finder;
     private final CommandRouter router;
     private final CommandIds ids;
@@ -45,7 +45,7 @@ public final class PoolShrinking {
     }
 
     private CompletableFuture<Boolean> takeAway(ShrinkPool command, long deadlineNanos) {
-        return router.submit(META, ids.next(), command, deadlineNanos).thenCompose(decided -> {
+        return router.submit(META_SEGMENT, ids.next(), command, deadlineNanos).thenCompose(decided -> {
             PoolEntry shrunk = decided.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
             if (shrunk == null) {
                 return CompletableFuture.completedFuture(false);

@@ -46,7 +46,11 @@ public final class Queries {
 
     /** @param executor may block; a task too many is refused with a {@link ProblemException} */
     public Queries(
-            ReplicaFreshness ages, PoolDirectory pools, CatalogueDirectory groups, InstantSource clock, Executor executor) {
+            ReplicaFreshness ages,
+            PoolDirectory pools,
+            CatalogueDirectory groups,
+            InstantSource clock,
+            Executor executor) {
         this.ages = ages;
         this.pools = pools;
         this.groups = groups;

@@ -1,5 +1,7 @@
 package io.nexus.api.service.read;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.api.service.read.PartialLookupResult.Part;
@@ -17,8 +19,6 @@ import java.util.function.Supplier;
  * all the same, and its age says so. Thread-safe, never blocks.
  */
 public final class BarrierReader {
-    private static final int META = 0;
-
     private final LocalReplicas copies;
     private final ReadBarrier level;
     private final Executor executor;
@@ -41,7 +41,11 @@ public final class BarrierReader {
      * @param reading blocks on disk
      */
     public <T> CompletableFuture<Level<T>> read(
-            LookupQuery inquiry, Demand demand, Supplier<Set<Integer>> concerned, Supplier<T> reading, long deadlineNanos) {
+            LookupQuery inquiry,
+            Demand demand,
+            Supplier<Set<Integer>> concerned,
+            Supplier<T> reading,
+            long deadlineNanos) {
         return level.possible(inquiry, concerned, deadlineNanos)
                 .thenCompose(reached -> level.demanded(demand, concerned, reached, deadlineNanos))
                 .thenApplyAsync(reached -> read(concerned.get(), reached, reading), executor);
@@ -50,7 +54,7 @@ public final class BarrierReader {
     private <T> Level<T> read(Set<Integer> segments, Map<Integer, Long> level, Supplier<T> reading) {
         // Before the rows: they are at least of then.
         Set<Integer> behind = new TreeSet<>(segments);
-        behind.add(META);
+        behind.add(META_SEGMENT);
         behind.removeIf(segment -> level.containsKey(segment) && copies.intact(segment));
         List<Part> parts = segments.stream()
                 .map(segment -> {

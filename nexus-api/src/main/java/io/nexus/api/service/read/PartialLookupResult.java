@@ -1,5 +1,7 @@
 package io.nexus.api.service.read;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.service.lookup.Lookups.Answer;
 import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.lookup.Lookups.Role;
@@ -25,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param poolOpen an owner said that the pool which was asked for is open in its segment
  */
 public record PartialLookupResult(Map<Integer, Part> parts, boolean poolOpen) {
-    private static final int META = 0; // was asked whether there are more segments, and has no allocations
-
     public static final PartialLookupResult NOTHING = new PartialLookupResult(Map.of(), false);
 
     public static final Comparator<Allocation> SHOWN_ORDER = Comparator.comparing(
@@ -50,7 +50,6 @@ public record PartialLookupResult(Map<Integer, Part> parts, boolean poolOpen) {
             boolean known,
             long asOfNanos,
             List<Allocation> allocations) {
-
         /** Of a copy on this node, without its rows. */
         static Part of(int segment, @Nullable Position position, Role role, boolean known, long asOfNanos) {
             int incarnation = position == null ? 0 : position.incarnation();
@@ -151,7 +150,7 @@ public record PartialLookupResult(Map<Integer, Part> parts, boolean poolOpen) {
         List<AsOf> asOf = new ArrayList<>(parts.size());
         for (Part part : parts.values()) {
             found.add(part.allocations);
-            if (part.segment != META) {
+            if (part.segment != META_SEGMENT) {
                 asOf.add(part.asOf(nowNanos));
             }
         }

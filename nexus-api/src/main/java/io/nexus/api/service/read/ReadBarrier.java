@@ -1,5 +1,7 @@
 package io.nexus.api.service.read;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.lookup.LocalLookups;
 import io.nexus.api.service.lookup.LookupRun;
@@ -26,7 +28,6 @@ import java.util.function.Supplier;
  * this node's {@link System#nanoTime}. Thread-safe, never blocks.
  */
 public final class ReadBarrier {
-    private static final int META = 0;
     /** A copy that takes longer is not about to get there. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Nor is one that many wait for. */
@@ -135,14 +136,14 @@ public final class ReadBarrier {
             Set<Integer> concerned = new TreeSet<>(segments.get());
             Token token = demand.token();
             boolean mayLackPools = concerned.isEmpty() || (token != null && isOfAnUnknownPool(token, concerned));
-            concerned.add(META);
+            concerned.add(META_SEGMENT);
             if (token != null && !isTokenAwaited && concerned.contains(token.stream())) {
                 isTokenAwaited = true;
                 return await(token);
             }
             Set<Integer> open = new TreeSet<>();
             for (int segment : concerned) {
-                boolean isDoubtful = segment == META && mayLackPools;
+                boolean isDoubtful = segment == META_SEGMENT && mayLackPools;
                 if (!level.containsKey(segment) && (isDoubtful || isTooOld(segment))) {
                     open.add(segment);
                 }
@@ -155,7 +156,8 @@ public final class ReadBarrier {
 
         /** What is asked for may be there by now, or there too, and this node has not heard of it. */
         private static boolean isOfAnUnknownPool(Token token, Set<Integer> concerned) {
-            return token.stream() != META && (concerned.contains(META) || !concerned.contains(token.stream()));
+            return token.stream() != META_SEGMENT
+                    && (concerned.contains(META_SEGMENT) || !concerned.contains(token.stream()));
         }
 
         private CompletableFuture<Map<Integer, Long>> await(Token token) {
@@ -232,7 +234,7 @@ public final class ReadBarrier {
 
         private CompletableFuture<Map<Integer, Long>> all() {
             Set<Integer> next = new TreeSet<>(segments.get());
-            next.add(META);
+            next.add(META_SEGMENT);
             next.removeAll(asked);
             long now = System.nanoTime();
             if (next.isEmpty() || untilNanos - now <= 0) {

@@ -1,6 +1,6 @@
 package io.nexus.api.service.read;
 
-import static io.nexus.api.service.allocation.AllocationService.guarded;
+import static io.nexus.api.common.concurrent.Futures.guarded;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;

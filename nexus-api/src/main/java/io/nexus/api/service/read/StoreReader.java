@@ -1,5 +1,7 @@
 package io.nexus.api.service.read;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Position;
@@ -32,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads allocations out of this node's store. Thread-safe; blocks on disk, but for {@link #readCached}. */
 public final class StoreReader {
-    private static final int META = 0;
-
     private final NodeStore store;
     private final PoolDirectory directory;
 
@@ -54,7 +54,7 @@ public final class StoreReader {
 
     /** Those that have pools, by the catalogue's rows: the plan that others keep in memory may be a moment behind them. */
     public Set<Integer> segments() {
-        byte[] plan = store.segment(META).get(CatalogueKeys.plan());
+        byte[] plan = store.segment(META_SEGMENT).get(CatalogueKeys.plan());
         return plan == null
                 ? Set.of()
                 : PlanCodec.decode(ByteBuffer.wrap(plan)).segments().boxed().collect(Collectors.toSet());

@@ -1,5 +1,7 @@
 package io.nexus.api.service.status;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.identity.ImmutableSettings;
@@ -8,7 +10,7 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.api.service.Outcomes;
 import io.nexus.statemachine.command.Command.AdmitNode;
 import io.nexus.statemachine.command.Command.IssueToken;
 import io.nexus.statemachine.command.Command.MarkNode;
@@ -29,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe, never blocks; futures fail with a {@code ProblemException}.
  */
 public final class MembershipService {
-    private static final int META = 0;
     private static final Duration TOKEN_LIFE = Duration.ofHours(1);
     private static final Duration TOKEN_LIFE_MAX = Duration.ofDays(30);
 
@@ -95,7 +96,7 @@ public final class MembershipService {
                                         "An earlier attempt of this request created a token, which cannot be shown again and expires unused. Send a new request.")
                                 .exception();
                     }
-                    PoolCommands.accepted(decided);
+                    Outcomes.accepted(decided);
                     return new Issued(token, expires);
                 });
     }
@@ -106,7 +107,12 @@ public final class MembershipService {
      * @param supportedLevel the highest feature level of the new node's build
      */
     public CompletableFuture<Joined> join(
-            NodeEntry node, String token, ImmutableSettings settings, int members, int supportedLevel, long deadlineNanos) {
+            NodeEntry node,
+            String token,
+            ImmutableSettings settings,
+            int members,
+            int supportedLevel,
+            long deadlineNanos) {
         ClusterPlan plan = cluster.plan();
         if (supportedLevel < plan.featureLevel()) {
             throw Problem.of(
@@ -117,7 +123,8 @@ public final class MembershipService {
                             plan.featureLevel())
                     .exception();
         }
-        for (ImmutableSettings.Difference difference : ImmutableSettings.of(plan).differences(settings)) {
+        for (ImmutableSettings.Difference difference :
+                ImmutableSettings.of(plan).differences(settings)) {
             throw Problem.field(
                             "settings",
                             "%s is %s in this cluster but %s on the new node: give it the same",
@@ -235,7 +242,7 @@ public final class MembershipService {
     private static CompletableFuture<Marked> mark(
             CatalogueCalls.Call call, NodeEntry entry, NodeStanding expected, NodeStanding wanted) {
         return call.submit(new MarkNode(entry.nodeId(), expected, wanted))
-                .thenApply(PoolCommands::accepted)
+                .thenApply(Outcomes::accepted)
                 .thenApply(done -> new Marked(entry, wanted));
     }
 
@@ -264,9 +271,9 @@ public final class MembershipService {
     }
 
     private CompletableFuture<Outcome.Accepted> decide(RosterCommand command, long deadlineNanos) {
-        return router.submit(META, ids.next(), command, deadlineNanos).thenApply(decided -> {
+        return router.submit(META_SEGMENT, ids.next(), command, deadlineNanos).thenApply(decided -> {
             if (decided.outcome() instanceof Outcome.Rejected rejected) {
-                throw PoolCommands.problem(rejected);
+                throw Outcomes.problem(rejected);
             }
             return (Outcome.Accepted) decided.outcome();
         });

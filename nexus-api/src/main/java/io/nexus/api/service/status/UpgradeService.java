@@ -1,11 +1,13 @@
 package io.nexus.api.service.status;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe.Report;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.api.service.Outcomes;
 import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -24,8 +26,6 @@ import java.util.function.Function;
  * Raft replica, because it reads the rows. Thread-safe, never blocks; futures fail with a {@code ProblemException}.
  */
 public final class UpgradeService {
-    private static final int META = 0;
-
     private final ClusterView cluster;
     private final Function<NodeEntry, CompletableFuture<Report>> probe;
     private final CommandRouter router;
@@ -116,10 +116,11 @@ public final class UpgradeService {
         }
         List<String> confirmed =
                 status.nodes().stream().map(report -> report.node().nodeId()).toList();
-        return router.submit(META, ids.next(), new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed), deadlineNanos)
+        return router.submit(
+                        META_SEGMENT, ids.next(), new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed), deadlineNanos)
                 .thenApply(decided -> {
                     if (decided.outcome() instanceof Outcome.Rejected rejected) {
-                        throw PoolCommands.problem(rejected);
+                        throw Outcomes.problem(rejected);
                     }
                     return ((Outcome.Accepted) decided.outcome()).changed();
                 });

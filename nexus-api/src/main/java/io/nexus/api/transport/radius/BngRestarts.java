@@ -1,5 +1,7 @@
 package io.nexus.api.transport.radius;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.allocation.LineLeaseService;
@@ -29,7 +31,6 @@ import java.util.stream.Collectors;
  * certainly means. Thread-safe, never blocks.
  */
 final class BngRestarts {
-    private static final int META = 0;
     private static final int POOLS_IN_FLIGHT_PER_SEGMENT = 16;
 
     /**
@@ -88,7 +89,7 @@ final class BngRestarts {
                 identity.sessionId(),
                 Boolean.toString(packet.receivedSeconds() != 0),
                 Integer.toString(pool.instance()));
-        CompletableFuture<Long> firstSeen = leases.remember(META, key, time.latestMillis(), metaDeadline)
+        CompletableFuture<Long> firstSeen = leases.remember(META_SEGMENT, key, time.latestMillis(), metaDeadline)
                 .exceptionally(thrown -> time.latestMillis())
                 .thenCompose(inMeta -> leases.remember(pool.segment(), key, inMeta, deadlineNanos)
                         .thenApply(inSegment -> Math.min(inMeta, inSegment)));

@@ -1,5 +1,7 @@
 package io.nexus.api.watch.keyspace;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.mapping.CatalogueJson;
 import io.nexus.api.service.directory.CatalogueDirectory;
@@ -18,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /nexus/groups/{id}} and {@code /nexus/isps/{id}}, out of this node's copy of the catalogue. */
 public final class CatalogueSubtrees {
-    private static final int META = 0;
     private static final String GROUPS = "groups";
     private static final String ISPS = "isps";
 
@@ -62,24 +63,24 @@ public final class CatalogueSubtrees {
         @Override
         public Value get(List<String> path) {
             E found = path.size() == 1 ? finder.find(path.get(0)) : null;
-            return new Value(found == null ? null : json.apply(found), Set.of(META));
+            return new Value(found == null ? null : json.apply(found), Set.of(META_SEGMENT));
         }
 
         @Override
         public Page list(List<String> path, String after, int max) {
             if (!path.isEmpty()) {
-                return new Page(List.of(), null, Set.of(META));
+                return new Page(List.of(), null, Set.of(META_SEGMENT));
             }
             TreeMap<String, E> byId = new TreeMap<>();
             all.get().forEach(entry -> byId.put(id.apply(entry), entry));
             List<Child> children = new ArrayList<>();
             for (E entry : byId.tailMap(after, false).values()) {
                 if (children.size() == max) {
-                    return new Page(children, children.get(max - 1).name(), Set.of(META));
+                    return new Page(children, children.get(max - 1).name(), Set.of(META_SEGMENT));
                 }
                 children.add(Child.leaf(id.apply(entry), json.apply(entry)));
             }
-            return new Page(children, null, Set.of(META));
+            return new Page(children, null, Set.of(META_SEGMENT));
         }
     }
 }

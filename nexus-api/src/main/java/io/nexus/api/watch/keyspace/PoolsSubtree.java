@@ -1,5 +1,7 @@
 package io.nexus.api.watch.keyspace;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.error.Problem;
@@ -25,7 +27,6 @@ public final class PoolsSubtree implements Subtree {
     /** A bitmap is made of the pool's rows: about a second of reading. */
     static final int BITMAP_ROWS_MAX = 1 << 20;
 
-    private static final int META = 0;
     private static final String CONFIG = "config";
     private static final String BITMAP = "bitmap";
     private static final String THRESHOLD = "threshold";
@@ -49,13 +50,13 @@ public final class PoolsSubtree implements Subtree {
     public Value get(List<String> path) {
         PoolEntry pool = path.size() == 2 ? pools.byId(path.get(0)) : null;
         if (pool == null) {
-            return new Value(null, Set.of(META));
+            return new Value(null, Set.of(META_SEGMENT));
         }
         return switch (path.get(1)) {
-            case CONFIG -> new Value(values.pool(pool), Set.of(META));
-            case THRESHOLD -> new Value(threshold(pool), Set.of(META, pool.segment()));
-            case BITMAP -> new Value(bitmap(pool), Set.of(META, pool.segment()));
-            default -> new Value(null, Set.of(META));
+            case CONFIG -> new Value(values.pool(pool), Set.of(META_SEGMENT));
+            case THRESHOLD -> new Value(threshold(pool), Set.of(META_SEGMENT, pool.segment()));
+            case BITMAP -> new Value(bitmap(pool), Set.of(META_SEGMENT, pool.segment()));
+            default -> new Value(null, Set.of(META_SEGMENT));
         };
     }
 
@@ -74,7 +75,7 @@ public final class PoolsSubtree implements Subtree {
                 children.add(Child.leaf(THRESHOLD, threshold));
             }
         }
-        return new Page(children, null, Set.of(META));
+        return new Page(children, null, Set.of(META_SEGMENT));
     }
 
     /** Null: the pool has none. */
@@ -99,12 +100,12 @@ public final class PoolsSubtree implements Subtree {
                 continue;
             }
             if (children.size() == max) {
-                return new Page(children, last, Set.of(META));
+                return new Page(children, last, Set.of(META_SEGMENT));
             }
             children.add(Child.directory(id));
             last = id;
         }
-        return new Page(children, null, Set.of(META));
+        return new Page(children, null, Set.of(META_SEGMENT));
     }
 
     private @Nullable ObjectNode bitmap(PoolEntry pool) {

@@ -90,7 +90,8 @@ class LeftBehindTest {
         RecoveryFiles files = new RecoveryFiles(dir);
         OrphanSearch.Found found = first(new RecoveryFiles(dir.resolve("other")), fork);
         Incarnation rebuilt = new Incarnation(SEGMENT, 2, 5, Position.start(SEGMENT, 1, 7), List.of("n1"), true);
-        PendingOrphanStore.pages(rebuilt, Map.of(found, ReplicaReport.gone("", "n2"))).forEach(page -> PendingOrphanStore.keep(files, page));
+        PendingOrphanStore.pages(rebuilt, Map.of(found, ReplicaReport.gone("", "n2")))
+                .forEach(page -> PendingOrphanStore.keep(files, page));
         log.allocate(POOL, "late");
 
         assertThat(left(files, fork)).containsExactly("late");

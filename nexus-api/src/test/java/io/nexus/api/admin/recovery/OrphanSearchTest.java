@@ -129,11 +129,12 @@ class OrphanSearchTest {
         Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
         search().forEach(found -> orphans.put(found, ReplicaReport.gone("id", "n4")));
         RecoveryFiles files = new RecoveryFiles(dir.resolve("recovery"));
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(incarnation))).isNull();
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(incarnation)))
+                .isNull();
         PendingOrphanStore.pages(incarnation, orphans).forEach(page -> PendingOrphanStore.keep(files, page));
 
-        Map<OrphanSearch.Found, ReplicaReport> again = Objects.requireNonNull(
-                PendingOrphanStore.found(new RecoveryFiles(dir.resolve("recovery")), PendingOrphanStore.Rebuilt.as(incarnation)));
+        Map<OrphanSearch.Found, ReplicaReport> again = Objects.requireNonNull(PendingOrphanStore.found(
+                new RecoveryFiles(dir.resolve("recovery")), PendingOrphanStore.Rebuilt.as(incarnation)));
         assertThat(again.values()).extracting(ReplicaReport::name).containsExactly("n4");
         OrphanSearch.Found found = again.keySet().iterator().next();
         assertThat(found.owner()).isEqualTo(Identity.of("walter"));

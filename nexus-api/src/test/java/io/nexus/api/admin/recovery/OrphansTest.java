@@ -82,12 +82,14 @@ class OrphansTest implements Orphans.Nodes {
         OrphanSearch.Found found = new OrphanSearch.Found(new Orphan(1, 9, row), owner);
         Incarnation begun =
                 new Incarnation(segment, incarnation, NONCE, Position.start(segment, 1, 9), List.of("n1"), true);
-        PendingOrphanStore.pages(begun, Map.of(found, ReplicaReport.gone("", "n1"))).forEach(page -> PendingOrphanStore.keep(files, page));
+        PendingOrphanStore.pages(begun, Map.of(found, ReplicaReport.gone("", "n1")))
+                .forEach(page -> PendingOrphanStore.keep(files, page));
     }
 
     private static RebuildPlan plan(boolean unsettled) {
         Position position = new Position(SEGMENT, BEGUN, NONCE, 20, 1, 30, 0, Digest.ZERO, 0);
-        ReplicaReport source = new ReplicaReport("n2", "n2", true, position, true, Branches.NONE, 0, false, -1, 0, unsettled);
+        ReplicaReport source =
+                new ReplicaReport("n2", "n2", true, position, true, Branches.NONE, 0, false, -1, 0, unsettled);
         return new RebuildPlan(
                 SEGMENT,
                 RebuildPlan.Verdict.LOST,

@@ -50,7 +50,8 @@ class RebuildPlanTest {
     @Test
     void aMajority_orSomebodyWhoLeads_isHealthy() {
         assertThat(plan(copy("a", 5, 1), copy("b", 5, 1), gone("c")).verdict()).isEqualTo(Verdict.HEALTHY);
-        ReplicaReport leader = new ReplicaReport("d", "d", true, at(1, 9, 5), true, Branches.NONE, 1, true, 15, 0, false);
+        ReplicaReport leader =
+                new ReplicaReport("d", "d", true, at(1, 9, 5), true, Branches.NONE, 1, true, 15, 0, false);
         assertThat(plan(gone("a"), gone("b"), copy("c", 5, 1), leader).verdict())
                 .isEqualTo(Verdict.HEALTHY);
     }
@@ -83,7 +84,8 @@ class RebuildPlanTest {
 
     @Test
     void whatMayBeMissing_isSaid() {
-        ReplicaReport source = new ReplicaReport("c", "node-c", true, at(1, 9, 5), true, Branches.NONE, 1, false, 20, 9, false);
+        ReplicaReport source =
+                new ReplicaReport("c", "node-c", true, at(1, 9, 5), true, Branches.NONE, 1, false, 20, 9, false);
         RebuildPlan plan = plan(gone("a"), gone("b"), source);
         assertThat(plan.losses()).hasSize(3);
         assertThat(plan.losses().get(0)).contains("after seq 5");
@@ -102,7 +104,8 @@ class RebuildPlanTest {
     @Test
     void whatEarlierRecoveriesFound_isMissing_whereTheSegmentGoesOn() {
         Incarnation decided = new Incarnation(1, 3, 6, at(2, 5, 9), SEATS, true);
-        ReplicaReport waits = new ReplicaReport("c", "c", true, at(2, 5, 7), true, Branches.NONE, 2, false, 17, 0, true);
+        ReplicaReport waits =
+                new ReplicaReport("c", "c", true, at(2, 5, 7), true, Branches.NONE, 2, false, 17, 0, true);
         assertThat(RebuildPlan.of(1, SEATS, List.of(gone("a"), gone("b"), waits), "", 3, decided)
                         .unsettled())
                 .containsExactly(new PendingOrphanStore.Rebuilt(1, 2, 5), PendingOrphanStore.Rebuilt.as(decided));
@@ -151,7 +154,8 @@ class RebuildPlanTest {
     void aSourceThatIsBehind_orWrong_isNoSource() {
         List<ReplicaReport> copies = List.of(gone("a"), gone("b"), copy("c", 5, 1), copy("d", 8, 0));
         assertThat(RebuildPlan.of(1, SEATS, copies, "node-c", 1, null).reason()).contains("behind node-d");
-        ReplicaReport wrong = new ReplicaReport("d", "node-d", true, at(1, 9, 8), false, Branches.NONE, 0, false, -1, 0, false);
+        ReplicaReport wrong =
+                new ReplicaReport("d", "node-d", true, at(1, 9, 8), false, Branches.NONE, 0, false, -1, 0, false);
         RebuildPlan plan = plan(gone("a"), gone("b"), copy("c", 5, 1), wrong);
         assertThat(Objects.requireNonNull(plan.source()).nodeId()).isEqualTo("c");
         assertThat(plan.standings()).containsEntry("d", Standing.WRONG);

@@ -75,7 +75,8 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
 
     @Test
     void aSegmentThatServesAgainWhenItsTurnComes_isNotRebuilt() throws Exception {
-        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey())).hasMessageContaining("not yet");
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey()))
+                .hasMessageContaining("not yet");
         assertThat(done)
                 .containsExactly(
                         "inform 0",
@@ -92,7 +93,8 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
 
     @Test
     void aSegmentIsSettled_onlyWhenItHasHeardOfItsPools_andNoOtherWaitsForThat() {
-        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey())).hasMessageContaining("not yet");
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey()))
+                .hasMessageContaining("not yet");
         assertThat(done).contains("settle 3").doesNotContain("settle 1");
         assertThat(done.indexOf("inform 3")).isLessThan(done.indexOf("settle 3"));
     }
@@ -111,7 +113,8 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
     @Test
     void aSegmentThatCannotBeSettled_holdsUpNoOther_andIsSettledAtLast() {
         failures.add("settle 2");
-        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey())).hasMessageContaining("not yet");
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey()))
+                .hasMessageContaining("not yet");
         assertThat(done).containsSubsequence("settle 2", "rebuild 3", "settle 3", "inform at last 2", "settle 2");
     }
 
@@ -143,9 +146,11 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
     @Test
     void whereSomethingMayBeMissing_nothingBeginsUntilThatIsAccepted() throws Exception {
         losses = List.of("all");
-        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey())).isInstanceOf(ProblemException.class);
+        assertThatThrownBy(() -> new RecoverySequencer(false, this).run(survey()))
+                .isInstanceOf(ProblemException.class);
         assertThat(done).isEmpty();
-        assertThatThrownBy(() -> new RecoverySequencer(true, this).run(survey())).hasMessageContaining("not yet");
+        assertThatThrownBy(() -> new RecoverySequencer(true, this).run(survey()))
+                .hasMessageContaining("not yet");
         assertThat(done).hasSize(10);
     }
 }

@@ -110,7 +110,8 @@ class TailPlanTest {
 
     @Test
     void logAfterAGap_isReportedAsALoss_unlessAnotherNodeHasTheRows() {
-        ReplicaReport installing = node("a", rows(1, 1), commands(common.copy(), 6).summaryFrom(5));
+        ReplicaReport installing =
+                node("a", rows(1, 1), commands(common.copy(), 6).summaryFrom(5));
 
         assertThat(plan(installing).losses()).anyMatch(loss -> loss.contains("entries 5 to 8 in the log of a"));
         assertThat(text(plan(installing, node("replica", rows(1, 4))).tails().replayed()))

@@ -56,9 +56,11 @@ class UnsettledTest {
                         .as("not all of it yet")
                         .isNull();
                 PendingOrphanStore.keep(asked, page);
-                PendingOrphanStore.keep(other, PendingOrphanStore.page(asked, PendingOrphanStore.Rebuilt.as(rebuilt), page.getPage()));
+                PendingOrphanStore.keep(
+                        other, PendingOrphanStore.page(asked, PendingOrphanStore.Rebuilt.as(rebuilt), page.getPage()));
             }
-            Map<OrphanSearch.Found, ReplicaReport> found = PendingOrphanStore.found(other, PendingOrphanStore.Rebuilt.as(rebuilt));
+            Map<OrphanSearch.Found, ReplicaReport> found =
+                    PendingOrphanStore.found(other, PendingOrphanStore.Rebuilt.as(rebuilt));
             assertThat(found).isNotNull();
             assertThat(owners(found)).isEqualTo(owners(orphans));
             assertThat(found.values()).allMatch(copy -> copy.name().equals("n3"));
@@ -70,8 +72,10 @@ class UnsettledTest {
         RecoveryFiles files = new RecoveryFiles(dir);
         Incarnation twentieth = new Incarnation(3, 20, 77, REBUILT.parent(), REBUILT.members(), true);
         PendingOrphanStore.pages(twentieth, orphans(1)).forEach(page -> PendingOrphanStore.keep(files, page));
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT))).isNull();
-        assertThat(PendingOrphanStore.page(files, PendingOrphanStore.Rebuilt.as(REBUILT), 1).getPages())
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT)))
+                .isNull();
+        assertThat(PendingOrphanStore.page(files, PendingOrphanStore.Rebuilt.as(REBUILT), 1)
+                        .getPages())
                 .isZero();
     }
 
@@ -81,9 +85,12 @@ class UnsettledTest {
         RecoveryFiles files = new RecoveryFiles(dir);
         Incarnation failed = new Incarnation(3, 2, 0, REBUILT.parent(), REBUILT.members(), true);
         PendingOrphanStore.pages(failed, orphans(0)).forEach(page -> PendingOrphanStore.keep(files, page));
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT))).isNull();
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT)))
+                .isNull();
         PendingOrphanStore.pages(REBUILT, orphans(2_500)).forEach(page -> PendingOrphanStore.keep(files, page));
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT))).hasSize(2_500);
-        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(failed))).isEmpty();
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(REBUILT)))
+                .hasSize(2_500);
+        assertThat(PendingOrphanStore.found(files, PendingOrphanStore.Rebuilt.as(failed)))
+                .isEmpty();
     }
 }

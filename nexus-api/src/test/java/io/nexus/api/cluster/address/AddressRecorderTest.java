@@ -3,11 +3,11 @@ package io.nexus.api.cluster.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.FakeStore;
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.TestPlans;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.bootstrap.TestTerms;
-import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.BootstrapStage;
+import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command;
@@ -86,8 +86,8 @@ final class AddressRecorderTest {
     }
 
     private AddressRecorder recorder(ClusterPlan plan, NodeEntry configured) {
-        NodeIdentity identity =
-                new NodeIdentity(StoredIdentity.blank(nodeId).with(BootstrapStage.FOUNDED, plan), stored -> {}, () -> {});
+        NodeIdentity identity = new NodeIdentity(
+                StoredIdentity.blank(nodeId).with(BootstrapStage.FOUNDED, plan), stored -> {}, () -> {});
         layout = new TopologyTracker(identity, new FakeStore().segment(0), Runnable::run);
         CommandRouter leaderless = (segment, commandId, command, deadline) -> {
             submitted.add(command);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReport.Copy;
+import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.heartbeat.RolledBackPeers;
-import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.peer.v1.DiskMark;
 import io.nexus.api.peer.v1.HeardTerm;
@@ -27,7 +27,8 @@ final class ImageCheckTest {
 
     @BeforeEach
     void open() {
-        check = new DiskRollbackCheck(DiskMarks.open(dir.resolve("marks"), "me"), new RolledBackPeers(), () -> Map.of(0, 4L, 3, 7L));
+        check = new DiskRollbackCheck(
+                DiskMarks.open(dir.resolve("marks"), "me"), new RolledBackPeers(), () -> Map.of(0, 4L, 3, 7L));
     }
 
     @Test

@@ -110,7 +110,7 @@ final class OldImageIntegrationTest {
                     .singleElement()
                     .asString()
                     .startsWith("node " + VICTIM)
-                    .contains("This node stays out", "node-0, node-1", "docs/RECOVERY.md");
+                    .contains("This node stays out", "node-0, node-1", "docs/operations/disaster-recovery.md");
         }
     }
 

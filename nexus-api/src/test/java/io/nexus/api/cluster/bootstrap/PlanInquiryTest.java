@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.KeptSeats;
 import io.nexus.api.cluster.PeerReport;
-import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.TestPlans;
+import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.address.AnnouncedAddresses;
 import io.nexus.api.peer.v1.FoundReply;
 import io.nexus.api.peer.v1.FoundRequest;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.FakeGroups;
 import io.nexus.api.cluster.FakeStore;
-import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.PeerReport;
-import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.TestPlans;
-import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
+import io.nexus.api.cluster.TopologyMapper;
+import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.heartbeat.FailureDetector;
+import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.error.Problem;
@@ -124,8 +124,8 @@ final class SeatHandoverTest {
     void replace_metaGroupCannotDecide_saysWhy() {
         decision = CompletableFuture.failedFuture(new ProblemException(Problem.of(Reason.NO_LEADER, "no leader now")));
         assertThat(replace(fresh).getRefusal()).contains("no leader now");
-        decision = CompletableFuture.completedFuture(
-                new CommandResult(Outcome.Rejected.because(Reason.INVALID_FIELD, "not in the cluster"), new Token(0, 1, 1)));
+        decision = CompletableFuture.completedFuture(new CommandResult(
+                Outcome.Rejected.because(Reason.INVALID_FIELD, "not in the cluster"), new Token(0, 1, 1)));
         assertThat(replace(fresh).getRefusal()).contains("not in the cluster");
     }
 

@@ -6,7 +6,8 @@ import io.nexus.api.common.PeerAddresses;
 
 /** Terms that tests found clusters with. */
 public final class TestTerms {
-    public static final ImmutableSettings SETTINGS = new ImmutableSettings(null, 12, 7, ImmutableSettings.FORMAT_VERSION, 20);
+    public static final ImmutableSettings SETTINGS =
+            new ImmutableSettings(null, 12, 7, ImmutableSettings.FORMAT_VERSION, 20);
 
     private TestTerms() {}
 

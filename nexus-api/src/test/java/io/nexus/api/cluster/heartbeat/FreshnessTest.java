@@ -100,7 +100,8 @@ final class FreshnessTest {
             Random random = new Random(seed);
             FakeStore copy = new FakeStore();
             long[] clock = {random.nextLong() / 4};
-            FreshnessTracker bound = new FreshnessTracker(segment -> copy.segment(segment).position(), () -> clock[0]);
+            FreshnessTracker bound =
+                    new FreshnessTracker(segment -> copy.segment(segment).position(), () -> clock[0]);
             TreeMap<Long, Long> acknowledgedAt = new TreeMap<>();
             long head = 0;
             long here = 0;

@@ -3,8 +3,8 @@ package io.nexus.api.cluster.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.HeartbeatTransport;
-import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.DataDirectoryException;
+import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.peer.v1.DiskMark;
 import io.nexus.api.peer.v1.HeartbeatReply;
 import io.nexus.api.peer.v1.HeartbeatRequest;

@@ -123,13 +123,15 @@ final class DataDirectoryTest {
                         refused -> assertThat(refused.byConfiguration()).isTrue())
                 .hasMessageContaining("cluster.segments is 12")
                 .hasMessageContaining("24 in the configuration");
-        assertThatThrownBy(() -> open(new ImmutableSettings(null, 12, 8, 2, 20))).hasMessageContaining("hash seed is 7");
+        assertThatThrownBy(() -> open(new ImmutableSettings(null, 12, 8, 2, 20)))
+                .hasMessageContaining("hash seed is 7");
         assertThatThrownBy(() -> open(new ImmutableSettings(null, 12, 7, 3, 20)))
                 .hasMessageContaining("format version is 2");
         assertThatThrownBy(() -> open(new ImmutableSettings(null, 12, 7, 2, 150)))
                 .hasMessageContaining("hashring.virtual_nodes is 20");
         String other = "00000000-0000-0000-0000-00000000000f";
-        assertThatThrownBy(() -> open(new ImmutableSettings(other, 12, 7, 2, 20))).hasMessageContaining(other);
+        assertThatThrownBy(() -> open(new ImmutableSettings(other, 12, 7, 2, 20)))
+                .hasMessageContaining(other);
     }
 
     @Test

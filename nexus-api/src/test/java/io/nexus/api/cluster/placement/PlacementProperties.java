@@ -140,7 +140,8 @@ final class PlacementProperties {
         settle(cluster);
         assertThat(cluster.plan().seats().subList(0, 7)).as(note()).noneMatch(seats -> seats.contains(dead));
         assertThat(cluster.plan().seats().get(7)).as(note()).containsExactly(dead);
-        assertThat(Degradation.of(cluster.sight(), new TargetPlacement(new PlacementSettings(3, java.time.Duration.ZERO))))
+        assertThat(Degradation.of(
+                        cluster.sight(), new TargetPlacement(new PlacementSettings(3, java.time.Duration.ZERO))))
                 .as("none is one member short, and the pools that are away are told")
                 .satisfies(degraded -> {
                     assertThat(degraded.segments()).isEmpty();

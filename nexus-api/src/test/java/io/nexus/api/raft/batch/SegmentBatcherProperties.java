@@ -6,8 +6,8 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
 import io.nexus.api.raft.RaftGroupLog.Standing;
-import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
@@ -63,7 +63,8 @@ class SegmentBatcherProperties {
                     1,
                     log,
                     proposer::add,
-                    new BatchScheduler((task, nanos) -> proposer.add(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
+                    new BatchScheduler(
+                            (task, nanos) -> proposer.add(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
                     replies::add,
                     () -> OptionalLong.of(random.nextInt(1_000)),
                     limits,
@@ -105,7 +106,8 @@ class SegmentBatcherProperties {
             long id = attempts.size();
             Command command = new Command.FindPool("x".repeat(random.nextInt(80)));
             long deadline = System.nanoTime() + (random.nextInt(6) == 0 ? -1 : TimeUnit.MINUTES.toNanos(1));
-            CommandAttempt attempt = new CommandAttempt(1, new Envelope(id, command), CommandCodec.encode(command), deadline, this);
+            CommandAttempt attempt =
+                    new CommandAttempt(1, new Envelope(id, command), CommandCodec.encode(command), deadline, this);
             attempts.add(attempt);
             batcher.offer(attempt);
         }

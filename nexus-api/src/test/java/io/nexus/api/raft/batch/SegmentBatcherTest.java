@@ -6,8 +6,8 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
 import io.nexus.api.raft.RaftGroupLog.Standing;
-import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.batch.SegmentBatcher.Limits;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.codec.CommandCodec;
@@ -354,7 +354,8 @@ class SegmentBatcherTest {
                 1,
                 log,
                 proposer,
-                new BatchScheduler((task, nanos) -> proposer.execute(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
+                new BatchScheduler(
+                        (task, nanos) -> proposer.execute(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
                 replies,
                 () -> now,
                 limits,

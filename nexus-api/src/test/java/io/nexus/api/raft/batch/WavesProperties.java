@@ -104,7 +104,8 @@ class WavesProperties {
 
         Simulation(int segments) {
             SegmentBatcher.Limits limits = SegmentBatcher.Limits.DEFAULT;
-            BatchScheduler waves = new BatchScheduler((task, nanos) -> after(nanos, task), () -> now, limits.gatherMax(), () -> 1, 1);
+            BatchScheduler waves =
+                    new BatchScheduler((task, nanos) -> after(nanos, task), () -> now, limits.gatherMax(), () -> 1, 1);
             for (int segment = 1; segment <= segments; segment++) {
                 this.segments.add(new Segment(segment, waves));
             }

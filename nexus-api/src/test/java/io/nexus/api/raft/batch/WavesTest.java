@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class WavesTest {
     private final List<Runnable> timer = new ArrayList<>();
     private double shortage = 1;
-    private final BatchScheduler waves =
-            new BatchScheduler((task, nanos) -> timer.add(task), System::nanoTime, Duration.ofSeconds(1), () -> shortage, 1);
+    private final BatchScheduler waves = new BatchScheduler(
+            (task, nanos) -> timer.add(task), System::nanoTime, Duration.ofSeconds(1), () -> shortage, 1);
     private final List<String> woken = new ArrayList<>();
     private final Runnable a = () -> woken.add("a");
     private final Runnable b = () -> woken.add("b");

@@ -65,7 +65,8 @@ class SuccessionIntegrationTest {
             owner.submit(0, 1, LONG).get(60, TimeUnit.SECONDS);
             long term = owner.groups().group(0).term();
 
-            cluster.others(owner).forEach(node -> ((FastFailover) node.consensus().succession()).ended(owner.id()));
+            cluster.others(owner)
+                    .forEach(node -> ((FastFailover) node.consensus().succession()).ended(owner.id()));
 
             await("the others to find it alive")
                     .atMost(LONG)

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.cluster.TestCluster;
 import io.nexus.api.node.RaftTuning;
-import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.HostedGroup;
+import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.TestNode;
 import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.api.raft.log.RaftMeta;
@@ -43,8 +43,8 @@ class RatisGroupsIntegrationTest {
         try (TestCluster cluster = cluster(1).found()) {
             cluster.owner(0).decide(0, 1, 5);
             TestNode node = cluster.owner(0);
-            Path file = RaftMeta.in(
-                    new RaftGroupDirectory(directory.resolve(node.id()), cluster.id()).of(GroupIds.of(cluster.id(), 0, 1)));
+            Path file = RaftMeta.in(new RaftGroupDirectory(directory.resolve(node.id()), cluster.id())
+                    .of(GroupIds.of(cluster.id(), 0, 1)));
             RaftMeta vote = RaftMeta.read(file);
             assertThat(vote).isNotNull();
 

@@ -3,8 +3,8 @@ package io.nexus.api.raft.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.CommandResult;
-import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.SubmitFailure;
+import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;

@@ -9,8 +9,8 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
-import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.LeaderHints;
+import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.batch.PauseGuard;
 import io.nexus.api.raft.batch.SegmentBatcher;
@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /** A node as far as routing goes: real batchers, streams and router on loopback, and groups whose logs are fakes. */
 final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
     static final String CLUSTER = "c0ffee00-0000-0000-0000-000000000000";
-    private static final LeaderCommandRouter.Limits ROUTING =
-            new LeaderCommandRouter.Limits(100, 1_000, Duration.ofMillis(20), Duration.ofSeconds(1), Duration.ofMillis(700));
+    private static final LeaderCommandRouter.Limits ROUTING = new LeaderCommandRouter.Limits(
+            100, 1_000, Duration.ofMillis(20), Duration.ofSeconds(1), Duration.ofMillis(700));
     private static final ForwardLinks.Limits FORWARDING = new ForwardLinks.Limits(
             64, 8, 1_000, Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofMillis(200));
 

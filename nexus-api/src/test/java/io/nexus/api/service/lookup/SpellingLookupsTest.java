@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.Lookups.Answer;
 import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.statemachine.model.Identity;

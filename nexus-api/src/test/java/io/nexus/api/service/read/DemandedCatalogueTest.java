@@ -2,19 +2,19 @@ package io.nexus.api.service.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.LookupFixture;
 import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolGroupService.GroupsSeen;
-import io.nexus.api.service.pool.IspService;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.CatalogueCommand.FindIsp;

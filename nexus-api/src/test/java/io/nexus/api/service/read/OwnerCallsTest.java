@@ -36,7 +36,8 @@ class OwnerCallsTest {
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(20);
 
     private final BlockingQueue<Arrived> arrived = new LinkedBlockingQueue<>();
-    private final LeaderReadBatcher calls = new LeaderReadBatcher(new OneNode(), () -> "cluster", ForkJoinPool.commonPool());
+    private final LeaderReadBatcher calls =
+            new LeaderReadBatcher(new OneNode(), () -> "cluster", ForkJoinPool.commonPool());
     private Server server;
     private ManagedChannel channel;
 

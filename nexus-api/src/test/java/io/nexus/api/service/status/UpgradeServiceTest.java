@@ -50,7 +50,8 @@ final class UpgradeServiceTest {
                     down.contains(node.name()) ? "timeout" : "")),
             (segment, id, command, deadline) -> {
                 proposed.add(command);
-                return CompletableFuture.completedFuture(new CommandResult(Outcome.Accepted.CHANGED, new Token(0, 1, 1)));
+                return CompletableFuture.completedFuture(
+                        new CommandResult(Outcome.Accepted.CHANGED, new Token(0, 1, 1)));
             },
             new CommandIds());
 

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A report for programs. The fields are those of {@code docs/BENCHMARKS.md}, which a test holds to this. */
+/** A report for programs. The fields are those of {@code docs/development/benchmarking.md}, which a test holds to this. */
 public final class ReportJson {
     public static final String SCHEMA = "nexus-bench/1";
     private static final double[] CURVE = {0, 10, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99, 100};

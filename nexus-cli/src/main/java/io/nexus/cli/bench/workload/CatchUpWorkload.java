@@ -119,7 +119,8 @@ final class CatchUpWorkload implements Workload {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new CommandException(ExitCode.UNAVAILABLE, otherwise + " within " + LIMIT.toMinutes() + " minutes");
+                throw new CommandException(
+                        ExitCode.UNAVAILABLE, otherwise + " within " + LIMIT.toMinutes() + " minutes");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

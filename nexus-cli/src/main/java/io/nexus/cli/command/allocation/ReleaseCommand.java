@@ -5,8 +5,8 @@ import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
-import io.nexus.cli.command.option.NonEmptyText;
 import io.nexus.cli.command.option.Iaid;
+import io.nexus.cli.command.option.NonEmptyText;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.CommandException;
@@ -28,7 +28,11 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "SUBSCRIBER", converter = NonEmptyText.class, description = "subscriber id")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "SUBSCRIBER",
+            converter = NonEmptyText.class,
+            description = "subscriber id")
     String subscriber = "";
 
     @Option(

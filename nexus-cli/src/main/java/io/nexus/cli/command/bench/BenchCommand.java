@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Measures a cluster and holds its answers to the promises; exit code 1 if one was broken.",
             "Makes pools of its own and removes them. --timeout is for each call.",
-            "See docs/BENCHMARKS.md."
+            "See docs/development/benchmarking.md."
         })
 public final class BenchCommand implements Callable<Integer> {
     private static final long COUNT = 1_000_000;

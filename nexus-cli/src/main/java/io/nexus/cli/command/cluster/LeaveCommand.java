@@ -48,7 +48,8 @@ public final class LeaveCommand implements Callable<Integer> {
                         .setUndo(undo)
                         .build())));
         if (!undo
-                && !new MembershipWait(server).until(waitSeconds, status -> !MembershipWait.inRoster(status, change.getNodeId()))) {
+                && !new MembershipWait(server)
+                        .until(waitSeconds, status -> !MembershipWait.inRoster(status, change.getNodeId()))) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE,
                     "node " + change.getName() + " is leaving but not gone yet: nexus status --watch says why");

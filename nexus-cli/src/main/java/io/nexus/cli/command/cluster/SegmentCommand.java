@@ -36,7 +36,7 @@ public final class SegmentCommand {
             description = {
                 "Goes on with segments that lost the majority of their members for good, from the best copy that is left;"
                         + " segment 0 is the meta group.",
-                "Without --execute it only shows what each node has and what would be done. Read docs/RECOVERY.md first."
+                "Without --execute it only shows what each node has and what would be done. Read docs/operations/disaster-recovery.md first."
             })
     static final class Recover implements Callable<Integer> {
         private static final long MINUTES = 30;

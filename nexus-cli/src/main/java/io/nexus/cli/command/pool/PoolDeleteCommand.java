@@ -39,7 +39,8 @@ final class PoolDeleteCommand implements Callable<Integer> {
             if (next.isEmpty()) {
                 throw refused;
             }
-            throw new CommandException(ExitCode.of(refused), refused.getMessage() + " [" + refused.reason() + "]" + next);
+            throw new CommandException(
+                    ExitCode.of(refused), refused.getMessage() + " [" + refused.reason() + "]" + next);
         }
     }
 

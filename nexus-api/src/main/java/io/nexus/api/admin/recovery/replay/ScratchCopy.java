@@ -1,5 +1,7 @@
 package io.nexus.api.admin.recovery.replay;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.raft.LogEntry;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Position;
@@ -44,7 +46,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ScratchCopy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScratchCopy.class);
-    private static final int META = 0;
     private static final StoreOptions OPTIONS = new StoreOptions(8L << 20, 16L << 20, 2, null, true);
 
     private final Path directory;
@@ -71,10 +72,10 @@ public final class ScratchCopy implements AutoCloseable {
         this.store = openStore(directory);
         this.rows = store.segment(base.stream());
         this.base = base;
-        this.engine = base.stream() == META ? new CatalogueEngine() : new SegmentEngine(base.stream());
+        this.engine = base.stream() == META_SEGMENT ? new CatalogueEngine() : new SegmentEngine(base.stream());
         this.ended = new EndedLeases(store.segment(base.stream() + 1));
         store.listen((after, updates) -> {
-            if (after.stream() == base.stream() && base.stream() != META) {
+            if (after.stream() == base.stream() && base.stream() != META_SEGMENT) {
                 committed.addAll(updates);
             }
         });

@@ -2,8 +2,8 @@ package io.nexus.api.transport.radius.simulation;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.local.LocalRouter;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.CommandResult;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
