@@ -8,6 +8,7 @@ import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.admin.backup.RecordRestorer;
 import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
+import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.allocation.AllocationService;
@@ -235,14 +236,7 @@ final class Endpoints implements AutoCloseable {
 
     @Override
     public void close() {
-        backups.close();
-        grpc.close();
-        streams.close();
-        http.close();
-        claimSweep.close();
-        shrinkWatch.close();
-        recordThreads.close();
-        groupThreads.close();
-        keyspaceThreads.close();
+        ShutdownSequence.closeInOrder(
+                backups, grpc, streams, http, claimSweep, shrinkWatch, recordThreads, groupThreads, keyspaceThreads);
     }
 }

@@ -2,7 +2,7 @@ package io.nexus.api.node;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
-import io.nexus.api.raft.group.StateMachineFactory;
+import io.nexus.api.raft.StateMachineFactory;
 import io.nexus.api.replication.sink.SegmentPuller;
 import io.nexus.statemachine.allocator.SegmentEngine;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
@@ -20,7 +20,7 @@ record EngineFactory(NodeStore store, String clusterId, Supplier<SegmentPuller> 
         return StateMachineFactory.Machine.of(new StoreStateMachine(
                 segment,
                 store,
-                StartupGate.genesis(clusterId, segment),
+                Genesis.position(clusterId, segment),
                 incarnation,
                 engine,
                 hooks,

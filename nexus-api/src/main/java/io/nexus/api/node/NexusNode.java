@@ -15,6 +15,8 @@ import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.placement.PlacementMetrics;
+import io.nexus.api.common.concurrent.ShutdownSequence;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.consensus.FatalHandler;
@@ -40,11 +42,8 @@ import io.nexus.statemachine.storage.RocksNodeStore;
 import io.nexus.statemachine.storage.RocksRecordStore;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,12 +68,10 @@ public final class NexusNode implements AutoCloseable {
     private final String version;
     private final FatalHandler fatal;
     private final Meters meters;
-    private final ExecutorService assembly =
-            Executors.newSingleThreadExecutor(task -> new Thread(task, "nexus-assembly"));
-    private final ExecutorService peerCalls =
-            Executors.newFixedThreadPool(PEER_THREADS, task -> new Thread(task, "peer-calls"));
+    private final ExecutorService assembly = Threads.daemons("nexus-startup").fixedPool(1);
+    private final ExecutorService peerCalls = Threads.daemons("peer-calls").fixedPool(PEER_THREADS);
     /** In the order of construction; closed in the reverse. */
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final ShutdownSequence opened = new ShutdownSequence();
 
     private @Nullable NodeReadiness readiness;
     private volatile @Nullable RecordScrubber scrub;
@@ -111,10 +108,10 @@ public final class NexusNode implements AutoCloseable {
     public void start() throws IOException {
         ProcessMetrics.register(meters);
         DataDirectory directory = setup.directory();
-        NodeIdentity identity = keep(directory.open(setup.hardSettings(), setup.addresses()));
+        NodeIdentity identity = opened.register(directory.open(setup.hardSettings(), setup.addresses()));
         HostPort raft = setup.raftListen();
         RaftPort.requireFree(raft.isWildcard() ? "0.0.0.0" : raft.host(), raft.port());
-        NodeStore store = keep(RocksNodeStore.open(
+        NodeStore store = opened.register(RocksNodeStore.open(
                 directory.store(),
                 new NexusIndexRule(),
                 setup.storeOptions(),
@@ -125,25 +122,25 @@ public final class NexusNode implements AutoCloseable {
                 setup.self(identity.nodeId()),
                 setup.segments(),
                 setup.hardSettings().virtualNodes());
-        Records records = keep(openRecords(directory, identity, ports.clockAtHand(InstantSource.system())));
-        scrub = keep(new RecordScrubber(
+        Records records = opened.register(openRecords(directory, identity, ports.clockAtHand(InstantSource.system())));
+        scrub = opened.register(new RecordScrubber(
                 records,
                 new RecordMetrics(meters),
                 setup.config().clset().scrubInterval(),
                 failure -> fatal.fatal("The records' store failed while it was checked.", failure)));
         scrub.start();
-        ClusterThreads threads = keep(new ClusterThreads());
+        ClusterThreads threads = opened.register(new ClusterThreads());
         DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
-        BootstrapService entrance = keep(new BootstrapService(identity, setup.terms(), threads, marks));
+        BootstrapService entrance = opened.register(new BootstrapService(identity, setup.terms(), threads, marks));
         entrance.order(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
         entrance.guard(() -> PersistedTerms.read(directory.raft()));
         entrance.outdated().thenAccept(this::refuse);
         WatchHub changes = new WatchHub(setup.segments() + 1, store, pools, setup.watchWindowBytes());
         changes.start();
         List<Subtree> plugged = RecordSubtrees.of(records);
-        Watches watches =
-                keep(new Watches(new Watches.Sources(changes, ports.cluster(), plugged), setup.watchersMax(), meters));
-        AuditEndpoint audits = keep(new AuditEndpoint());
+        Watches watches = opened.register(
+                new Watches(new Watches.Sources(changes, ports.cluster(), plugged), setup.watchersMax(), meters));
+        AuditEndpoint audits = opened.register(new AuditEndpoint());
         NodeBase base = new NodeBase(
                 setup,
                 identity,
@@ -157,11 +154,11 @@ public final class NexusNode implements AutoCloseable {
                 entrance,
                 threads,
                 meters,
-                keep(new RecoveryEndpoint(new RecoveryFiles(directory.recovery()))));
+                opened.register(new RecoveryEndpoint(new RecoveryFiles(directory.recovery()))));
         NodeReadiness ready = new NodeReadiness(
                 ports, records.freshness()::complete, entrance::reasons, this::problems, this::warnings);
         readiness = ready;
-        PeerServer peerServer = keep(new PeerServer(
+        PeerServer peerServer = opened.register(new PeerServer(
                 setup.peerListen(), identity, List.of(entrance.service(), entrance.addressService()), peerCalls));
         peerServer.start();
         Endpoints faces = new Endpoints(base, ports, ready, version);
@@ -284,16 +281,7 @@ public final class NexusNode implements AutoCloseable {
         if (node != null) {
             node.handOver();
         }
-        if (faces != null) {
-            quietly(faces);
-        }
-        if (node != null) {
-            quietly(node);
-        }
-        while (!opened.isEmpty()) {
-            quietly(opened.pop());
-        }
-        peerCalls.shutdown();
+        ShutdownSequence.closeInOrder(faces, node, opened, peerCalls::shutdown);
         LOG.atInfo().log("stopped");
     }
 
@@ -306,23 +294,6 @@ public final class NexusNode implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private <T extends AutoCloseable> T keep(T part) {
-        opened.push(part);
-        return part;
-    }
-
-    private static void quietly(AutoCloseable part) {
-        try {
-            part.close();
-        } catch (Exception e) {
-            // The rest must be closed all the same; what failed is in the log.
-            LOG.atWarn()
-                    .addKeyValue("part", part.getClass().getSimpleName())
-                    .setCause(e)
-                    .log("closing failed");
         }
     }
 }

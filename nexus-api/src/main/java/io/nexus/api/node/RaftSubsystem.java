@@ -1,7 +1,9 @@
 package io.nexus.api.node;
 
 import io.grpc.BindableService;
-import io.nexus.api.common.concurrent.Timers;
+import io.nexus.api.common.concurrent.EventThread;
+import io.nexus.api.common.concurrent.ShutdownSequence;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.peer.Peers;
@@ -9,6 +11,7 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.LeaderHints;
 import io.nexus.api.raft.RaftSetup;
+import io.nexus.api.raft.StateMachineFactory;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.batch.ExpiryScheduler;
 import io.nexus.api.raft.batch.PauseGuard;
@@ -21,7 +24,6 @@ import io.nexus.api.raft.group.GroupSupervisor;
 import io.nexus.api.raft.group.RatisGroupLog;
 import io.nexus.api.raft.group.RatisGroups;
 import io.nexus.api.raft.group.SnapshotScheduler;
-import io.nexus.api.raft.group.StateMachineFactory;
 import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.api.raft.metrics.RatisSamples;
@@ -39,7 +41,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -79,13 +80,16 @@ public final class RaftSubsystem implements AutoCloseable {
     private final RatisSamples samples;
     private final VoteGuard votes;
     private final FatalHandler fatal;
-    private final ExecutorService forwarder = Executors.newSingleThreadExecutor(Timers.threads("forwarder"));
+    private final ExecutorService forwarder = Threads.daemons("forwarder").fixedPool(1);
     /** Deadlines and pauses: nothing may make it late. */
-    private final ScheduledExecutorService pulse = Timers.timer("consensus-pulse");
+    private final ScheduledExecutorService pulse =
+            Threads.daemons("raft-timeouts").scheduler();
 
-    private final ScheduledExecutorService care = Timers.timer("segment-care");
-    private final ScheduledExecutorService files = Timers.timer("group-files");
-    private final ScheduledExecutorService visits = Timers.timer("member-visits");
+    private final ScheduledExecutorService care =
+            Threads.daemons("raft-maintenance").scheduler();
+    private final ScheduledExecutorService files = Threads.daemons("raft-files").scheduler();
+    private final ScheduledExecutorService visits =
+            Threads.daemons("raft-election-warmup").scheduler();
     private boolean started;
     private boolean closed;
 
@@ -167,27 +171,27 @@ public final class RaftSubsystem implements AutoCloseable {
         samples.register();
         groups.start();
         started = true;
-        Timers.every(pulse, SWEEP, () -> {
+        every(pulse, SWEEP, () -> {
             pauses.beat(System.nanoTime());
             router.sweep(System.nanoTime());
         });
-        Timers.every(pulse, CHECK, () -> {
+        every(pulse, CHECK, () -> {
             batchers.expire(System.nanoTime());
             links.check(System.nanoTime());
         });
-        Timers.every(pulse, SUPERVISE, () -> {
+        every(pulse, SUPERVISE, () -> {
             ClusterPlan plan = planned.get();
             router.look(plan == null ? 0 : plan.groupCount() - 1, System.nanoTime());
         });
-        Timers.every(care, SUPERVISE, () -> {
+        every(care, SUPERVISE, () -> {
             supervisor.round(System.nanoTime());
             leadership.round(System.nanoTime());
         });
         keepHouse();
         ElectionWarmup acquaintance = new ElectionWarmup(groups::hosted);
-        Timers.every(visits, SUPERVISE, acquaintance::round);
-        Timers.every(files, SUPERVISE, this::checkVotes);
-        Timers.every(files, tuning.snapshots().every(), () -> snapshots.round(System.nanoTime()));
+        every(visits, SUPERVISE, acquaintance::round);
+        every(files, SUPERVISE, this::checkVotes);
+        every(files, tuning.snapshots().every(), () -> snapshots.round(System.nanoTime()));
     }
 
     /** The groups on this node: views of them, and how to make, change and remove them. */
@@ -268,26 +272,24 @@ public final class RaftSubsystem implements AutoCloseable {
 
     /** Ends everything; pending commands are answered as unknown or not applied. Idempotent. */
     @Override
-    public void close() throws IOException {
+    public void close() {
         if (closed) {
             return;
         }
         closed = true;
-        router.stop();
-        files.shutdownNow();
-        visits.shutdownNow();
-        links.close();
-        succession.close();
-        try {
-            groups.close();
-        } finally {
-            keepVotes();
-            batchers.close();
-            router.close();
-            pulse.shutdownNow();
-            care.shutdownNow();
-            forwarder.shutdown();
-        }
+        ShutdownSequence.closeInOrder(
+                router::stop,
+                files::shutdownNow,
+                visits::shutdownNow,
+                links,
+                succession,
+                groups,
+                this::keepVotes,
+                batchers,
+                router::close,
+                pulse::shutdownNow,
+                care::shutdownNow,
+                forwarder::shutdown);
     }
 
     /** Each round says when the next one is due. */
@@ -302,6 +304,10 @@ public final class RaftSubsystem implements AutoCloseable {
                 var unused = care.schedule(this::keepHouse, next.toNanos(), TimeUnit.NANOSECONDS);
             }
         }
+    }
+
+    private static void every(ScheduledExecutorService timer, Duration interval, Runnable task) {
+        new EventThread(timer).everyAfterDelay(interval, task);
     }
 
     private void checkVotes() {

@@ -19,6 +19,8 @@ import io.nexus.api.cluster.clock.ClockGuard;
 import io.nexus.api.cluster.clock.LeaseClock;
 import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.cluster.placement.Rebalancer;
+import io.nexus.api.common.concurrent.ShutdownSequence;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.MetricNames;
@@ -54,7 +56,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /**
@@ -63,6 +64,7 @@ import java.util.stream.Stream;
  */
 final class RunningNode implements AutoCloseable {
     private static final int LOOKUP_THREADS = 4;
+    private static final int LEADERSHIP_CHECK_THREADS = 2;
 
     private final NodeBase base;
     private final String clusterId;
@@ -90,7 +92,7 @@ final class RunningNode implements AutoCloseable {
     private final LookupThreads lookupThreads = new LookupThreads(LOOKUP_THREADS);
     private final LocalLookups lookups;
     private final Rebalancer rebalancer;
-    private final ExecutorService proofs = Executors.newFixedThreadPool(2, task -> new Thread(task, "proof-answers"));
+    private final ExecutorService proofs = Threads.daemons("leadership-checks").fixedPool(LEADERSHIP_CHECK_THREADS);
 
     RunningNode(NodeBase base, ClusterPlan plan, FatalHandler fatal) {
         this.base = base;
@@ -149,7 +151,7 @@ final class RunningNode implements AutoCloseable {
                 incarnations,
                 base.recovery().files(),
                 base.setup().directory().raft(),
-                segment -> StartupGate.genesis(clusterId, segment),
+                segment -> Genesis.position(clusterId, segment),
                 listeners);
         keeper = new IncarnationReconciler(recovery);
         ClusterView view = membership.view();
@@ -171,7 +173,7 @@ final class RunningNode implements AutoCloseable {
                 base.store(),
                 listeners,
                 feedMetrics,
-                segment -> StartupGate.genesis(clusterId, segment),
+                segment -> Genesis.position(clusterId, segment),
                 failure -> fatal.fatal("The store failed while following a segment.", failure)));
         recordEndpoint = new RecordSyncEndpoint(base.records(), base.setup().records());
         recordSync = new RecordSync(
@@ -309,23 +311,21 @@ final class RunningNode implements AutoCloseable {
 
     /** Ends groups and feed; the store may be closed after it. */
     @Override
-    public void close() throws IOException {
-        rebalancer.close();
-        keeper.close();
-        scrubber.close();
-        base.audits().close();
-        recordSync.close();
-        membership.close();
-        feed.close();
-        try {
-            consensus.close();
-        } finally {
-            feedEndpoint.close();
-            recordEndpoint.close();
-            lookupThreads.close();
-            proofs.shutdown();
-            channels.close();
-        }
+    public void close() {
+        ShutdownSequence.closeInOrder(
+                rebalancer,
+                keeper,
+                scrubber,
+                base.audits(),
+                recordSync,
+                membership,
+                feed,
+                consensus,
+                feedEndpoint,
+                recordEndpoint,
+                lookupThreads,
+                proofs::shutdown,
+                channels);
     }
 
     private RaftSetup raft(String self) {

@@ -12,7 +12,6 @@ import io.nexus.api.replication.FollowState;
 import io.nexus.api.replication.ReplicaStates;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
-import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -74,6 +73,14 @@ final class StartupGate {
         return ports != null;
     }
 
+    private Ports requireOpen() {
+        Ports running = ports;
+        if (running == null) {
+            throw starting();
+        }
+        return running;
+    }
+
     private static ProblemException starting() {
         return Problem.retry(
                         Reason.NODE_STARTING, RETRY_AFTER, "this node is not in a cluster yet; why, says: nexus status")
@@ -83,11 +90,8 @@ final class StartupGate {
     /** The time by which leases begin and end. It throws NODE_STARTING while this node cannot tell it. */
     InstantSource clock() {
         return () -> {
-            Ports running = ports;
-            if (running == null) {
-                throw starting();
-            }
-            return Instant.ofEpochMilli(running.stamps
+            return Instant.ofEpochMilli(requireOpen()
+                    .stamps
                     .millis()
                     .orElseThrow(() -> Problem.retry(
                                     Reason.NODE_STARTING,
@@ -178,11 +182,7 @@ final class StartupGate {
 
     /** Throws NODE_STARTING while this node is in no cluster. */
     Peers peers() {
-        Ports running = ports;
-        if (running == null) {
-            throw starting();
-        }
-        return running.peers;
+        return requireOpen().peers;
     }
 
     Lookups lookups() {
@@ -287,10 +287,5 @@ final class StartupGate {
             Ports running = ports;
             return running == null || running.intact.test(segment);
         };
-    }
-
-    /** Where every stream of a cluster begins: the same on all nodes, another one in each cluster. */
-    static Position genesis(String clusterId, int segment) {
-        return Position.start(segment, 1, Nonces.of(clusterId, segment));
     }
 }

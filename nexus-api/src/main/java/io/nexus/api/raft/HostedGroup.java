@@ -3,7 +3,6 @@ package io.nexus.api.raft;
 import io.nexus.api.raft.RaftGroupLog.Standing;
 import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
-import io.nexus.api.raft.group.StateMachineFactory;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,5 @@
 package io.nexus.api.raft;
 
-import io.nexus.api.raft.group.RatisSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
@@ -11,7 +10,7 @@ import java.util.function.IntUnaryOperator;
  *
  * @param directory holds the groups' logs and nothing else; made if it is not there
  * @param host address to listen on, {@code 0.0.0.0} for all; the members' addresses are in their seats
- * @param overrides Ratis' keys that differ from {@link RatisSettings}, for tests
+ * @param overrides Ratis' keys that differ from {@code RatisSettings}, for tests
  * @param incarnations the one that a segment's group should be of, as far as this node knows; does not block
  */
 public record RaftSetup(

@@ -12,7 +12,6 @@ import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.node.RaftSubsystem;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.raft.group.RatisGroups;
-import io.nexus.api.raft.group.StateMachineFactory;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.codec.BatchCodec;

@@ -1,5 +1,6 @@
 package io.nexus.api.common.concurrent;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,9 +44,18 @@ public final class EventThread {
 
     /** At once, and again so long after each run: a pause of the process is not made up for. */
     public void every(long millis, Runnable task) {
+        repeat(0, TimeUnit.MILLISECONDS.toNanos(millis), task);
+    }
+
+    /** Like {@link #every}, but also waits for one interval before the first run. */
+    public void everyAfterDelay(Duration interval, Runnable task) {
+        repeat(interval.toNanos(), interval.toNanos(), task);
+    }
+
+    private void repeat(long initialDelayNanos, long intervalNanos, Runnable task) {
         try {
-            ScheduledFuture<?> unused =
-                    executor.scheduleWithFixedDelay(() -> guarded(task), 0, millis, TimeUnit.MILLISECONDS);
+            ScheduledFuture<?> unused = executor.scheduleWithFixedDelay(
+                    () -> guarded(task), initialDelayNanos, intervalNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopped) {
             log.atDebug().log("a timer was set after the stop");
         }

@@ -70,6 +70,11 @@ public final class Threads implements ThreadFactory {
 
     /** A scheduler with one thread, so its tasks never run concurrently. */
     public ScheduledThreadPoolExecutor scheduler() {
-        return new ScheduledThreadPoolExecutor(1, this);
+        return scheduler(1);
+    }
+
+    /** A scheduler with a fixed number of threads. */
+    public ScheduledThreadPoolExecutor scheduler(int threads) {
+        return new ScheduledThreadPoolExecutor(threads, this);
     }
 }

@@ -41,6 +41,8 @@ final class BatchScheduler {
     private static final int MORE = 4;
     /** Of processor time, from which on segments take turns. */
     private static final double SHORT = 0.5;
+    /** Each round contributes one part in this many to the moving average of the round time. */
+    private static final int SMOOTHING_DIVISOR = 8;
 
     private final Later later;
     private final LongSupplier clock;
@@ -164,7 +166,7 @@ final class BatchScheduler {
                 return;
             }
             if (answered > 0) {
-                usualNanos = usualNanos == 0 ? now - leftNanos : (usualNanos * 7 + now - leftNanos) / 8;
+                usualNanos = usualNanos == 0 ? now - leftNanos : averageWith(now - leftNanos);
                 gatherNanos = Math.min((long) (usualNanos * PATIENCE * shortage.getAsDouble()), gatherMaxNanos);
             }
             boolean comeBack = gatherNanos > 0 && comebacks.areWorthWaiting();
@@ -200,7 +202,7 @@ final class BatchScheduler {
             if (underWay == 0 || !isSlow) {
                 return;
             }
-            usualNanos = (usualNanos * 7 + nowNanos - leftNanos) / 8;
+            usualNanos = averageWith(nowNanos - leftNanos);
             leaving = next(nowNanos, waiting.size()); // turns would take too long
         }
         leaving.forEach(Runnable::run);
@@ -234,5 +236,9 @@ final class BatchScheduler {
         anyAnswered = false;
         others = 0;
         return leaving;
+    }
+
+    private long averageWith(long roundNanos) {
+        return (usualNanos * (SMOOTHING_DIVISOR - 1) + roundNanos) / SMOOTHING_DIVISOR;
     }
 }

@@ -13,7 +13,10 @@ final class CpuPressureMonitor {
     /** Share of the processor time from which on work is worth saving. */
     private static final double FREE = 0.6;
 
+    /** CPU load at or above which the pressure is 1. */
     private static final double FULL = 0.85;
+    /** Each sample contributes one part in this many to the moving average of the load. */
+    private static final int SMOOTHING_DIVISOR = 4;
 
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private long lookedNanos = System.nanoTime();
@@ -32,7 +35,7 @@ final class CpuPressureMonitor {
         lookedNanos = nowNanos;
         double seen = system.getCpuLoad();
         if (seen >= 0) { // else it cannot be known here
-            load = (load * 3 + seen) / 4;
+            load = (load * (SMOOTHING_DIVISOR - 1) + seen) / SMOOTHING_DIVISOR;
             shortage = Math.min(1, Math.max(0, (load - FREE) / (FULL - FREE)));
         }
     }

@@ -1,5 +1,6 @@
 package io.nexus.api.raft.batch;
 
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.RaftGroupLog;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
@@ -9,10 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +32,9 @@ public final class SegmentBatchers implements AutoCloseable {
     private final ConsensusMetrics metrics;
     private final ConcurrentMap<Integer, SegmentBatcher> batchers = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor proposer =
-            new ScheduledThreadPoolExecutor(THREADS, threads("segment-proposer-"));
-    private final ThreadPoolExecutor replies = pool("segment-replies-");
+            Threads.daemons("segment-proposer").scheduler(THREADS);
+    private final ThreadPoolExecutor replies =
+            Threads.daemons("segment-replies").fixedPool(THREADS, new ArrayBlockingQueue<>(TASKS_MAX));
     private final CpuPressureMonitor cores = new CpuPressureMonitor();
     private final BatchScheduler waves;
 
@@ -52,7 +52,7 @@ public final class SegmentBatchers implements AutoCloseable {
         if (replaced != null) {
             replaced.close();
         }
-        metrics.watch(segment, opened);
+        metrics.watch(segment, opened::queued, opened::inFlight);
     }
 
     public void close(int segment) {
@@ -116,19 +116,5 @@ public final class SegmentBatchers implements AutoCloseable {
         } catch (RejectedExecutionException shutDown) {
             task.run(); // finds out by itself that nothing is proposed any more
         }
-    }
-
-    private static ThreadPoolExecutor pool(String name) {
-        return new ThreadPoolExecutor(
-                THREADS, THREADS, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(TASKS_MAX), threads(name));
-    }
-
-    private static ThreadFactory threads(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, name + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 }

@@ -2,6 +2,7 @@ package io.nexus.api.raft.election;
 
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.OwnerGoneReply;
 import io.nexus.api.peer.v1.OwnerGoneRequest;
@@ -67,15 +68,9 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
     private final Map<Integer, Long> claimed = new HashMap<>();
 
     private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, task -> daemon(task, "raft-succession"));
-    private final ThreadPoolExecutor standing = new ThreadPoolExecutor(
-            STANDING_MAX,
-            STANDING_MAX,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> daemon(task, "raft-standing"),
-            new ThreadPoolExecutor.DiscardPolicy());
+            Threads.daemons("raft-failover").scheduler();
+    private final ThreadPoolExecutor standing =
+            Threads.daemons("raft-candidate").fixedPool(STANDING_MAX, new LinkedBlockingQueue<>());
 
     /**
      * @param preference a segment's seats, preferred owner first
@@ -93,7 +88,9 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
         this.mayLead = mayLead;
         this.metrics = metrics;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        standing.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         standing.allowCoreThreadTimeOut(true);
+        standing.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** A connection ended by which the node spoke to this one as a member of its groups. */
@@ -220,12 +217,6 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
         } catch (RejectedExecutionException closed) {
             LOG.atDebug().log("closed");
         }
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread worker = new Thread(task, name);
-        worker.setDaemon(true);
-        return worker;
     }
 
     private static void guarded(Runnable task) {

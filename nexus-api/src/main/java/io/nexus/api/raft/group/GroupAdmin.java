@@ -1,5 +1,6 @@
 package io.nexus.api.raft.group;
 
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.statemachine.model.NodeEntry;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -41,11 +41,7 @@ final class GroupAdmin implements AutoCloseable {
     private final RaftGroupDirectory directory;
     private final IntFunction<RaftGroupId> groups;
     private final RatisRequestIds ids;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread changing = new Thread(task, "raft-group-changes");
-        changing.setDaemon(true);
-        return changing;
-    });
+    private final ExecutorService thread = Threads.daemons("raft-group-changes").fixedPool(1);
 
     /** @param groups the group of a segment that runs here, or else the one that should */
     GroupAdmin(RaftServer server, RaftGroupDirectory directory, IntFunction<RaftGroupId> groups, RatisRequestIds ids) {

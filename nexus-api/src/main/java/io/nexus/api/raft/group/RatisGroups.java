@@ -6,7 +6,8 @@ import io.nexus.api.raft.LeaderHints;
 import io.nexus.api.raft.RaftGroupControl;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.RaftSetup;
-import io.nexus.api.raft.group.StateMachineFactory.Machine;
+import io.nexus.api.raft.StateMachineFactory;
+import io.nexus.api.raft.StateMachineFactory.Machine;
 import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.api.raft.transport.RaftPort;
 import io.nexus.api.raft.transport.RaftTransport;
@@ -106,7 +107,8 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         RaftProperties properties =
                 RatisSettings.properties(setup.directory(), setup.host(), setup.port(), setup.overrides());
         directory.prepare(
-                new RaftLogRepair(RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties)), setup.incarnations());
+                new RaftLogRepair(RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties))::repair,
+                setup.incarnations());
         RaftPort.requireFree(setup.host(), setup.port());
         Parameters parameters = new Parameters();
         transport.customize(parameters);

@@ -1,7 +1,6 @@
 package io.nexus.api.raft.log;
 
 import io.nexus.api.common.DurableFile;
-import io.nexus.api.raft.workaround.RaftLogRepair;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +25,12 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
     /** Stays when the first entries are taken back. Ratis' own sign for "none" is -1, which it does not read. */
     private static final long BEFORE_ALL = -2;
 
+    /** Repairs the log in a group's directory before Ratis opens it. */
+    @FunctionalInterface
+    public interface LogRepair {
+        void repair(Path group) throws IOException;
+    }
+
     public Path of(RaftGroupId group) {
         return root.resolve(group.getUuid().toString());
     }
@@ -37,7 +42,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
      *
      * @param incarnations the newest one known of each segment
      */
-    public void prepare(RaftLogRepair repair, IntUnaryOperator incarnations) throws IOException {
+    public void prepare(LogRepair repair, IntUnaryOperator incarnations) throws IOException {
         Files.createDirectories(root);
         try (Stream<Path> entries = Files.list(root)) {
             List<Path> groups = entries.toList();

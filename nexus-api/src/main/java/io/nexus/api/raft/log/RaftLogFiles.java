@@ -2,7 +2,6 @@ package io.nexus.api.raft.log;
 
 import com.google.protobuf.ByteString;
 import io.nexus.api.raft.LogEntry;
-import io.nexus.api.raft.group.RatisSettings;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -33,7 +32,7 @@ import org.apache.ratis.util.SizeInBytes;
  */
 public record RaftLogFiles(Path group) {
     private static final String CURRENT = "current";
-    /** Above the entry limit in {@link RatisSettings}. */
+    /** Above the entry limit in {@code RatisSettings}. */
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("8MB");
 
     /** The logs of a segment below a directory of Raft groups, by incarnation. */

@@ -5,7 +5,6 @@ import com.codahale.metrics.Timer;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.TimestampSource;
-import io.nexus.api.raft.batch.SegmentBatcher;
 import io.nexus.statemachine.ratis.BatchMessage;
 import java.util.Collection;
 import java.util.Map;
@@ -73,10 +72,10 @@ public final class ConsensusMetrics {
         return meters;
     }
 
-    public void watch(int segment, SegmentBatcher batcher) {
+    public void watch(int segment, IntSupplier queueLength, IntSupplier batchesInFlight) {
         String label = Integer.toString(segment);
-        meters.gauge(QUEUE, batcher::queued, "segment", label);
-        meters.gauge(IN_FLIGHT, batcher::inFlight, "segment", label);
+        meters.gauge(QUEUE, queueLength::getAsInt, "segment", label);
+        meters.gauge(IN_FLIGHT, batchesInFlight::getAsInt, "segment", label);
     }
 
     public void watchDedupWindows(Supplier<Collection<HostedGroup>> hosted, TimestampSource stamps) {

@@ -1,13 +1,12 @@
 package io.nexus.api.raft.transport;
 
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.workaround.CommitIndexNotifier;
 import io.nexus.api.raft.workaround.DurableReplies;
 import io.nexus.api.raft.workaround.RaftSocketOptions;
 import io.nexus.api.raft.workaround.RecipientCheck;
 import java.util.EnumSet;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.ratis.conf.Parameters;
@@ -34,12 +33,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     private final DurableReplies replies;
     private final CommitIndexNotifier news = new CommitIndexNotifier();
     private final MemberConnections connections;
-    private final AtomicInteger threads = new AtomicInteger();
-    private final ExecutorService executor = Executors.newFixedThreadPool(THREADS, task -> {
-        Thread thread = new Thread(task, "raft-grpc-" + threads.incrementAndGet());
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService executor = Threads.daemons("raft-grpc").fixedPool(THREADS);
 
     /**
      * @param nodeId of this node: what is meant for others is refused

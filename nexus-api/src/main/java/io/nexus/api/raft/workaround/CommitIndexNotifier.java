@@ -1,5 +1,6 @@
 package io.nexus.api.raft.workaround;
 
+import io.nexus.api.common.concurrent.Threads;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -18,16 +19,11 @@ public final class CommitIndexNotifier implements AutoCloseable {
 
     private final Set<PromptAppender> waiting = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean due = new AtomicBoolean();
-    private final ScheduledThreadPoolExecutor later = new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-                Thread thread = new Thread(task, "commit-news");
-                thread.setDaemon(true);
-                return thread;
-            },
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor later =
+            Threads.daemons("raft-commit-notifier").scheduler();
 
     public CommitIndexNotifier() {
+        later.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         later.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 

@@ -1,5 +1,6 @@
 package io.nexus.api.raft.workaround;
 
+import io.nexus.api.common.concurrent.Threads;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -31,11 +32,8 @@ public final class DurableReplies implements ServerInterceptor, AutoCloseable {
     private static final long AGAIN_MILLIS = 5;
 
     private final ToLongFunction<RaftGroupId> synced;
-    private final ScheduledThreadPoolExecutor later = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "raft-replies");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor later =
+            Threads.daemons("raft-replies").scheduler();
 
     /** @param synced index of the last entry of a group's log that is on disk; -1 where the group does not run */
     public DurableReplies(ToLongFunction<RaftGroupId> synced) {

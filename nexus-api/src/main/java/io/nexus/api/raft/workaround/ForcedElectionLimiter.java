@@ -1,6 +1,6 @@
 package io.nexus.api.raft.workaround;
 
-import io.nexus.api.raft.election.FastFailover;
+import io.nexus.api.common.concurrent.Threads;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a member stand only once without having asked whether the others want an election. Ratis leaves out that question
- * (the pre-vote) when a leader hands over or its process is gone ({@link FastFailover}). If too few answer, Ratis 3.3.0 goes
+ * (the pre-vote) when a leader hands over or its process is gone ({@code FastFailover}). If too few answer, Ratis 3.3.0 goes
  * on like that in one later term after the other, and a leader who is fine for the others steps down each time. Here
  * whoever has not answered just before that has refused: the member is a follower again, and Ratis asks first from then on.
  *
@@ -43,11 +43,8 @@ public final class ForcedElectionLimiter implements InvocationHandler {
     /** Group to when this member last asked whether there should be an election. */
     private final Map<ByteString, Asked> asked = new ConcurrentHashMap<>();
 
-    private final ScheduledThreadPoolExecutor clock = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "raft-one-round");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor clock =
+            Threads.daemons("raft-vote-deadlines").scheduler();
 
     private record Asked(long term, long nanos) {}
 

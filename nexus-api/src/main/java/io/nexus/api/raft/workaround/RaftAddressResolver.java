@@ -1,6 +1,7 @@
 package io.nexus.api.raft.workaround;
 
-import io.nexus.api.common.concurrent.Timers;
+import io.nexus.api.common.concurrent.EventThread;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.peer.Peers;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
@@ -32,7 +33,8 @@ public final class RaftAddressResolver implements AutoCloseable {
     private final Peers peers;
     private final Map<RaftPeerId, RaftPeer> dialed = new ConcurrentHashMap<>();
     /** Closing a connection blocks for seconds, so this work shares no thread. */
-    private final ScheduledExecutorService timer = Timers.timer("raft-addresses");
+    private final ScheduledExecutorService timer =
+            Threads.daemons("raft-addresses").scheduler();
 
     public RaftAddressResolver(Peers peers) {
         this.peers = peers;
@@ -66,7 +68,7 @@ public final class RaftAddressResolver implements AutoCloseable {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this version of Ratis has no PeerProxyMap.createProxy", e);
         }
-        Timers.every(timer, POLL_INTERVAL, () -> closeOutdated(connections));
+        new EventThread(timer).everyAfterDelay(POLL_INTERVAL, () -> closeOutdated(connections));
     }
 
     /** Ratis opens a new connection with its next request. */

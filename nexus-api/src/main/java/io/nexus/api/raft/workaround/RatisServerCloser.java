@@ -1,5 +1,6 @@
 package io.nexus.api.raft.workaround;
 
+import io.nexus.api.common.concurrent.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;
@@ -26,9 +27,7 @@ public final class RatisServerCloser {
     /** Blocks until it is closed. */
     public static void close(Closeable server) throws IOException {
         CountDownLatch closed = new CountDownLatch(1);
-        Thread watch = new Thread(() -> watch(closed), "raft-close-watch");
-        watch.setDaemon(true);
-        watch.start();
+        Threads.daemons("raft-close-watch").start(() -> watch(closed));
         try {
             server.close();
         } finally {

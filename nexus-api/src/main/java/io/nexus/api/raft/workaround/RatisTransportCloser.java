@@ -1,5 +1,6 @@
 package io.nexus.api.raft.workaround;
 
+import io.nexus.api.common.concurrent.Threads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.reflect.Field;
@@ -24,18 +25,14 @@ final class RatisTransportCloser {
     static void close(GrpcServices wire) throws IOException {
         List<EventLoopGroup> loops = loops(wire);
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        Thread closing = new Thread(
-                () -> {
-                    try {
-                        wire.close();
-                        closed.complete(null);
-                    } catch (IOException | RuntimeException e) {
-                        closed.completeExceptionally(e);
-                    }
-                },
-                "raft-transport-close");
-        closing.setDaemon(true);
-        closing.start();
+        Thread closing = Threads.daemons("raft-transport-close").start(() -> {
+            try {
+                wire.close();
+                closed.complete(null);
+            } catch (IOException | RuntimeException e) {
+                closed.completeExceptionally(e);
+            }
+        });
         try {
             while (closing.isAlive() && (loops.isEmpty() || !loops.stream().allMatch(EventLoopGroup::isShuttingDown))) {
                 closing.join(LOOK_MILLIS);

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.log.RaftGroupDirectory;
 import io.nexus.api.raft.log.RaftMeta;
@@ -71,9 +72,7 @@ public final class VoteGuard {
      * told at most.
      */
     public void keep(Duration atMost) {
-        Thread keeping = new Thread(this::keepAll, "nexus-votes");
-        keeping.setDaemon(true);
-        keeping.start();
+        Thread keeping = Threads.daemons("nexus-votes").start(this::keepAll);
         try {
             keeping.join(TimeUnit.NANOSECONDS.toMillis(atMost.toNanos()));
         } catch (InterruptedException e) {

@@ -1,4 +1,4 @@
-package io.nexus.api.raft.group;
+package io.nexus.api.raft;
 
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.ratis.EngineTurns;
@@ -62,7 +62,7 @@ public interface StateMachineFactory {
         void prepareClose();
 
         static Machine of(StoreStateMachine machine) {
-            return new StoreMachineFactory(machine);
+            return new StoreMachineAdapter(machine);
         }
     }
 }

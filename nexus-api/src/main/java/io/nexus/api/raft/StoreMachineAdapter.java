@@ -1,4 +1,4 @@
-package io.nexus.api.raft.group;
+package io.nexus.api.raft;
 
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.ratis.Inspection;
@@ -8,7 +8,7 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine that keeps its rows in the node's store. */
-record StoreMachineFactory(StoreStateMachine machine) implements StateMachineFactory.Machine {
+record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFactory.Machine {
     @Override
     public StateMachine ratis() {
         return machine;
