@@ -4,9 +4,9 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.history.UnitReader;
-import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolService.PoolView;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.v1.Forecast;
 import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.Pool;
@@ -57,7 +57,8 @@ public final class PoolMapper {
     }
 
     /** Also what HTTP answers. */
-    public static ListReservationsResponse reservations(List<UnitReader.Reservation> reservations, List<AsOf> asOf) {
+    public static ListReservationsResponse reservations(
+            List<UnitReader.Reservation> reservations, List<ReadPosition> asOf) {
         ListReservationsResponse.Builder response = ListReservationsResponse.newBuilder();
         for (UnitReader.Reservation reservation : reservations) {
             response.addReservations(reservation(reservation));

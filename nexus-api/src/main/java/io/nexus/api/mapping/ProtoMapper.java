@@ -8,8 +8,8 @@ import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.AllocationService.Released;
 import io.nexus.api.service.allocation.AllocationService.Renewed;
 import io.nexus.api.service.lookup.LookupService.Found;
-import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.pool.PoolService.PoolView;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
@@ -35,7 +35,7 @@ public final class ProtoMapper {
     private static final HexFormat DUID = HexFormat.of();
 
     /** Lookups within a millisecond share theirs. */
-    private static final LastValueCache<List<AsOf>, List<io.nexus.api.v1.AsOf>> AGES =
+    private static final LastValueCache<List<ReadPosition>, List<io.nexus.api.v1.AsOf>> AGES =
             new LastValueCache<>(ProtoMapper::asOf);
 
     private ProtoMapper() {}
@@ -243,11 +243,11 @@ public final class ProtoMapper {
         return (millis + 999) / 1_000;
     }
 
-    public static List<io.nexus.api.v1.AsOf> asOf(List<AsOf> rows) {
+    public static List<io.nexus.api.v1.AsOf> asOf(List<ReadPosition> rows) {
         return rows.stream().map(ProtoMapper::asOf).toList();
     }
 
-    public static io.nexus.api.v1.AsOf asOf(AsOf asOf) {
+    public static io.nexus.api.v1.AsOf asOf(ReadPosition asOf) {
         return io.nexus.api.v1.AsOf.newBuilder()
                 .setSegment(asOf.segment())
                 .setIncarnation(asOf.incarnation())

@@ -42,6 +42,7 @@ import io.nexus.api.service.lookup.LocalLookups;
 import io.nexus.api.service.read.LeaderReadEndpoint;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.PositionWaiters;
+import io.nexus.api.service.read.ReadSources;
 import io.nexus.api.service.status.UpgradeService;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -201,7 +202,7 @@ final class RunningNode implements AutoCloseable {
                 failure -> fatal.fatal("The store failed while it was checked.", failure)));
         hub.onWrong(mending);
         lookups = new LocalLookups(
-                new LocalLookups.Sources(
+                new ReadSources(
                         base.store(),
                         base.pools(),
                         waiters,

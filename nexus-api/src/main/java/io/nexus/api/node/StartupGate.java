@@ -10,8 +10,12 @@ import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.replication.FollowState;
 import io.nexus.api.replication.ReplicaStates;
+import io.nexus.api.service.HistoryQuery;
+import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -191,24 +195,25 @@ final class StartupGate {
 
     private final class LateLookups implements Lookups {
         @Override
-        public CompletableFuture<Answer> bySubscriber(
-                String subscriber, @Nullable String poolId, Demand demand, long deadline) {
+        public CompletableFuture<LookupResult> bySubscriber(
+                String subscriber, @Nullable String poolId, ReadConsistency demand, long deadline) {
             return running(lookups -> lookups.bySubscriber(subscriber, poolId, demand, deadline));
         }
 
         @Override
-        public Optional<Answer> atHand(String subscriber, List<String> poolIds) {
+        public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
             Ports running = ports;
             return running == null ? Optional.empty() : running.lookups.atHand(subscriber, poolIds);
         }
 
         @Override
-        public CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadline) {
+        public CompletableFuture<LookupResult> byAddress(
+                String space, Prefix address, ReadConsistency demand, long deadline) {
             return running(lookups -> lookups.byAddress(space, address, demand, deadline));
         }
 
         @Override
-        public CompletableFuture<Answer> known(String subscriber) {
+        public CompletableFuture<LookupResult> known(String subscriber) {
             return running(lookups -> lookups.known(subscriber));
         }
 
@@ -224,13 +229,14 @@ final class StartupGate {
         }
 
         @Override
-        public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
+        public CompletableFuture<HistoryResult> past(
+                HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
             return running(lookups -> lookups.past(question, demand, deadlineNanos));
         }
 
         @Override
         public CompletableFuture<Map<Integer, Long>> level(
-                Demand demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
+                ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
             return running(lookups -> lookups.level(demand, segments, deadlineNanos));
         }
 

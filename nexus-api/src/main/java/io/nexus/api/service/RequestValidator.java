@@ -2,8 +2,6 @@ package io.nexus.api.service;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.service.lookup.Lookups.Demand;
-import io.nexus.api.service.lookup.Lookups.PastQuestion;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.AllocType;
@@ -196,14 +194,14 @@ public final class RequestValidator {
                 .exception();
     }
 
-    public static PastQuestion past(Requests.Past past) {
+    public static HistoryQuery past(Requests.Past past) {
         if (past.fromMillis() < 0 || past.toMillis() <= past.fromMillis()) {
             throw wrong("to_ms", "the time span ends before it begins");
         }
-        return new PastQuestion(space(past.space()), address(past.ip()), past.fromMillis(), past.toMillis());
+        return new HistoryQuery(space(past.space()), address(past.ip()), past.fromMillis(), past.toMillis());
     }
 
-    public static Demand demand(Requests.Freshness freshness) {
+    public static ReadConsistency demand(Requests.Freshness freshness) {
         Token token = null;
         if (!freshness.token().isEmpty()) {
             token = Token.decode(freshness.token())
@@ -212,7 +210,7 @@ public final class RequestValidator {
         if (freshness.maxStalenessMillis() < 0) {
             throw wrong("max_staleness_ms", "%d is negative", freshness.maxStalenessMillis());
         }
-        return new Demand(token, freshness.maxStalenessMillis(), freshness.owner());
+        return new ReadConsistency(token, freshness.maxStalenessMillis(), freshness.owner());
     }
 
     public static <T> T value(String field, Parsed<T> parsed) {

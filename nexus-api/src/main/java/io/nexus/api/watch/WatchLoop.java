@@ -2,7 +2,7 @@ package io.nexus.api.watch;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.watch.WatchEvent.Cause;
 import io.nexus.api.watch.keyspace.ChangeSource;
 import io.nexus.api.watch.keyspace.Subtree;
@@ -317,7 +317,7 @@ final class WatchLoop {
                 .filter(subtree -> !filter.pathsOf(subtree.name()).isEmpty())
                 .map(Subtree::asOf)
                 .filter(Objects::nonNull)
-                .mapToLong(AsOf::stalenessMillis);
+                .mapToLong(ReadPosition::stalenessMillis);
         long[] ages = LongStream.concat(streams(filter).stream().mapToLong(cluster::stalenessMillis), besides)
                 .toArray();
         return LongStream.of(ages).anyMatch(age -> age < 0)

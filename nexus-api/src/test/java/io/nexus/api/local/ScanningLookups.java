@@ -1,9 +1,15 @@
 package io.nexus.api.local;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.HistoryQuery;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.history.HistoryReader;
+import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.read.LookupResult;
+import io.nexus.api.service.read.ReadPosition;
+import io.nexus.api.service.read.ReplicaRole;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Ids;
@@ -39,7 +45,7 @@ public final class ScanningLookups implements Lookups {
     private final LocalRouter router;
     private final int segments;
     private volatile long stalenessMillis;
-    private volatile Demand lastDemand = Demand.LOCAL;
+    private volatile ReadConsistency lastDemand = ReadConsistency.LOCAL;
     private volatile boolean behind;
 
     public ScanningLookups(NodeStore store, LocalDirectory directory, LocalRouter router, int segments) {
@@ -59,12 +65,13 @@ public final class ScanningLookups implements Lookups {
     }
 
     /** With what was asked last. */
-    public Demand lastDemand() {
+    public ReadConsistency lastDemand() {
         return lastDemand;
     }
 
     @Override
-    public CompletableFuture<Answer> bySubscriber(String subscriber, String poolId, Demand demand, long deadline) {
+    public CompletableFuture<LookupResult> bySubscriber(
+            String subscriber, String poolId, ReadConsistency demand, long deadline) {
         PoolEntry pool = poolId == null ? null : directory.byId(poolId);
         return answer(
                 demand,
@@ -77,14 +84,14 @@ public final class ScanningLookups implements Lookups {
     }
 
     @Override
-    public Optional<Answer> atHand(String subscriber, List<String> poolIds) {
+    public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
         return Optional.empty();
     }
 
     @Override
-    public CompletableFuture<Answer> known(String subscriber) {
+    public CompletableFuture<LookupResult> known(String subscriber) {
         return answer(
-                Demand.LOCAL,
+                ReadConsistency.LOCAL,
                 IntStream.empty(),
                 behind ? List.of() : of(subscriber).toList());
     }
@@ -104,7 +111,8 @@ public final class ScanningLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadline) {
+    public CompletableFuture<LookupResult> byAddress(
+            String space, Prefix address, ReadConsistency demand, long deadline) {
         return answer(
                 demand,
                 everySegment(),
@@ -116,13 +124,13 @@ public final class ScanningLookups implements Lookups {
 
     @Override
     public CompletableFuture<Map<Integer, Long>> level(
-            Demand demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
+            ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
         lastDemand = demand;
         return CompletableFuture.completedFuture(Map.of());
     }
 
     @Override
-    public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
+    public CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
         lastDemand = demand;
         HistoryReader.Past past = new HistoryReader(store)
                 .read(
@@ -130,7 +138,7 @@ public final class ScanningLookups implements Lookups {
                         question.address(),
                         question.fromMillis(),
                         question.toMillis());
-        return CompletableFuture.completedFuture(new PastAnswer(
+        return CompletableFuture.completedFuture(new HistoryResult(
                 past.tenures(), past.reservations(), past.truncated(), List.of(), past.knownFromMillis()));
     }
 
@@ -152,7 +160,8 @@ public final class ScanningLookups implements Lookups {
     }
 
     /** @param concerned whose owners could say that there is none */
-    private CompletableFuture<Answer> answer(Demand demand, IntStream concerned, List<Allocation> found) {
+    private CompletableFuture<LookupResult> answer(
+            ReadConsistency demand, IntStream concerned, List<Allocation> found) {
         lastDemand = demand;
         boolean unsure = found.isEmpty() || demand.owner();
         OptionalInt away =
@@ -162,13 +171,14 @@ public final class ScanningLookups implements Lookups {
                     Problem.of(Reason.OWNER_UNREACHABLE, "the owner of segment %d cannot be asked", away.getAsInt())
                             .exception());
         }
-        List<AsOf> asOf = new ArrayList<>();
+        List<ReadPosition> asOf = new ArrayList<>();
         for (int segment = 1; segment <= segments; segment++) {
             Position position = store.segment(segment).position();
-            asOf.add(new AsOf(segment, 1, position == null ? 0 : position.seq(), stalenessMillis, Role.OWNER));
+            asOf.add(new ReadPosition(
+                    segment, 1, position == null ? 0 : position.seq(), stalenessMillis, ReplicaRole.OWNER));
         }
         return CompletableFuture.completedFuture(
-                new Answer(found.stream().sorted(ORDER).toList(), asOf));
+                new LookupResult(found.stream().sorted(ORDER).toList(), asOf));
     }
 
     private List<Allocation> all() {

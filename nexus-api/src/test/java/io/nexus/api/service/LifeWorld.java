@@ -6,6 +6,7 @@ import io.nexus.api.local.LocalRouter;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.LifeTruth.Has;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.StoreReader;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Allocation;
@@ -184,7 +185,8 @@ final class LifeWorld {
     /** What a service hears that asks the owners. */
     private final class OwnersWord extends NoLookups {
         @Override
-        public CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadlineNanos) {
+        public CompletableFuture<LookupResult> byAddress(
+                String space, Prefix address, ReadConsistency demand, long deadlineNanos) {
             List<Allocation> found = new ArrayList<>();
             for (int segment = 1; segment <= SEGMENTS; segment++) {
                 owner(segment)
@@ -193,7 +195,7 @@ final class LifeWorld {
                         .values()
                         .forEach(found::addAll);
             }
-            return CompletableFuture.completedFuture(new Answer(found, List.of()));
+            return CompletableFuture.completedFuture(new LookupResult(found, List.of()));
         }
     }
 

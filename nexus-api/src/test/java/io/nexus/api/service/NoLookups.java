@@ -1,7 +1,9 @@
 package io.nexus.api.service;
 
+import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
@@ -23,22 +25,24 @@ class NoLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Answer> bySubscriber(String subscriber, String poolId, Demand demand, long deadlineNanos) {
+    public CompletableFuture<LookupResult> bySubscriber(
+            String subscriber, String poolId, ReadConsistency demand, long deadlineNanos) {
         return never();
     }
 
     @Override
-    public Optional<Answer> atHand(String subscriber, List<String> poolIds) {
+    public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
         throw new AssertionError("not asked for");
     }
 
     @Override
-    public CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadlineNanos) {
+    public CompletableFuture<LookupResult> byAddress(
+            String space, Prefix address, ReadConsistency demand, long deadlineNanos) {
         return never();
     }
 
     @Override
-    public CompletableFuture<Answer> known(String subscriber) {
+    public CompletableFuture<LookupResult> known(String subscriber) {
         return never();
     }
 
@@ -48,13 +52,13 @@ class NoLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
+    public CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
         return never();
     }
 
     @Override
     public CompletableFuture<Map<Integer, Long>> level(
-            Demand demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
+            ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
         return never();
     }
 

@@ -13,13 +13,13 @@ import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.MultiSegmentChange;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.Lookups;
-import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.api.service.lookup.PoolGroupLookups;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.SubscriberResolver;
@@ -55,7 +55,7 @@ public final class AllocationService {
     /** Stands for all pools that this node does not know: ids that callers make up must not fill the labels. */
     private static final String UNKNOWN_POOL = "_unknown";
 
-    private static final Demand OWNERS = new Demand(null, 0, true);
+    private static final ReadConsistency OWNERS = new ReadConsistency(null, 0, true);
 
     /** The last one: the first attempt of this request was about an earlier allocation. */
     private static final Set<Reason> GONE =

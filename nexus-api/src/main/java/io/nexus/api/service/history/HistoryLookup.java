@@ -4,17 +4,16 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.HistoryQuery;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.history.HistoryReader.Past;
-import io.nexus.api.service.lookup.LocalLookups;
-import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.lookup.Lookups.Demand;
-import io.nexus.api.service.lookup.Lookups.PastAnswer;
-import io.nexus.api.service.lookup.Lookups.PastQuestion;
 import io.nexus.api.service.read.BarrierReader;
 import io.nexus.api.service.read.BarrierReader.Level;
 import io.nexus.api.service.read.LocalReplicas;
 import io.nexus.api.service.read.LookupQuery;
 import io.nexus.api.service.read.PartialLookupResult.Part;
+import io.nexus.api.service.read.ReadPosition;
+import io.nexus.api.service.read.ReadSources;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -35,14 +34,14 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryLookup {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    private final LocalLookups.Sources sources;
+    private final ReadSources sources;
     private final LocalReplicas copies;
     private final BarrierReader level;
     private final Executor executor;
     private final HistoryReader reader;
 
     /** @param executor reads the store and may block */
-    public HistoryLookup(LocalLookups.Sources sources, LocalReplicas copies, BarrierReader level, Executor executor) {
+    public HistoryLookup(ReadSources sources, LocalReplicas copies, BarrierReader level, Executor executor) {
         this.sources = sources;
         this.copies = copies;
         this.level = level;
@@ -50,7 +49,7 @@ public final class HistoryLookup {
         this.reader = new HistoryReader(sources.store());
     }
 
-    public CompletableFuture<PastAnswer> ask(PastQuestion question, Demand demand, long deadlineNanos) {
+    public CompletableFuture<HistoryResult> ask(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
         return CompletableFuture.supplyAsync(() -> demand.strict() ? null : atHand(question), executor)
                 .thenCompose(found -> found != null
                         ? CompletableFuture.completedFuture(found)
@@ -64,7 +63,7 @@ public final class HistoryLookup {
     }
 
     /** Null if an owner should be asked first. */
-    private @Nullable PastAnswer atHand(PastQuestion question) {
+    private @Nullable HistoryResult atHand(HistoryQuery question) {
         Set<Integer> concerned = concerned(question);
         if (ReplicaFreshness.isCatalogueOld(sources.cluster())
                 || !concerned.stream().allMatch(segment -> hasAllBefore(segment, question.toMillis()))) {
@@ -84,7 +83,7 @@ public final class HistoryLookup {
         return copies.intact(segment) && position != null && position.clockMillis() >= millis;
     }
 
-    private Past read(PastQuestion question) {
+    private Past read(HistoryQuery question) {
         return reader.read(
                 sources.directory().everOverlapping(question.space(), question.address()),
                 question.address(),
@@ -93,7 +92,7 @@ public final class HistoryLookup {
     }
 
     /** Those of the pools that have or had the address, and those that may have had such a pool and never got here. */
-    private Set<Integer> concerned(PastQuestion question) {
+    private Set<Integer> concerned(HistoryQuery question) {
         Set<Integer> concerned = new TreeSet<>();
         sources.directory()
                 .everOverlapping(question.space(), question.address())
@@ -111,7 +110,7 @@ public final class HistoryLookup {
     }
 
     /** That nobody had it is said only by copies that are level with their owners. */
-    private static PastAnswer certain(Level<Past> found) {
+    private static HistoryResult certain(Level<Past> found) {
         if (found.read().tenures().isEmpty() && !found.behind().isEmpty()) {
             throw Problem.retry(
                             Reason.OWNER_UNREACHABLE,
@@ -124,9 +123,9 @@ public final class HistoryLookup {
         return answer(found.read(), found.asOf());
     }
 
-    private static PastAnswer answer(Past past, List<AsOf> asOf) {
+    private static HistoryResult answer(Past past, List<ReadPosition> asOf) {
         Set<Integer> read = past.segments().isEmpty() ? Set.of(META_SEGMENT) : past.segments();
-        return new PastAnswer(
+        return new HistoryResult(
                 past.tenures(),
                 past.reservations(),
                 past.truncated(),

@@ -2,13 +2,11 @@ package io.nexus.api.service.lookup;
 
 import static io.nexus.api.common.concurrent.Futures.guarded;
 
-import io.nexus.api.cluster.ClusterView;
-import io.nexus.api.cluster.LeadershipCheck;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.peer.Peers;
-import io.nexus.api.raft.RaftGroupView;
-import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.HistoryQuery;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.history.HistoryLookup;
+import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
 import io.nexus.api.service.read.BarrierReader;
@@ -17,15 +15,15 @@ import io.nexus.api.service.read.LeaderReads;
 import io.nexus.api.service.read.LinearizableReader;
 import io.nexus.api.service.read.LocalReplicas;
 import io.nexus.api.service.read.LookupQuery;
-import io.nexus.api.service.read.PositionWaiters;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.ReadBarrier;
 import io.nexus.api.service.read.ReadBarrierBatcher;
+import io.nexus.api.service.read.ReadSources;
 import io.nexus.api.service.read.StoreReader;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.storage.NodeStore;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +33,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +53,7 @@ public final class LocalLookups implements Lookups {
     /** Which pools there are is known from there: an address without a pool is as fresh as that. */
     private static final Set<Integer> CATALOGUE = Set.of(0);
 
-    private final Sources sources;
+    private final ReadSources sources;
     private final Executor executor;
     private final StoreReader reader;
     private final LocalReplicas copies;
@@ -71,34 +68,19 @@ public final class LocalLookups implements Lookups {
     /** The segments of a plan, so that not every lookup counts them. */
     private record Planned(ClusterPlan plan, Set<Integer> segments) {}
 
-    /**
-     * Where the answers come from. {@code waiters} and {@code directory} must hear of every step.
-     *
-     * @param intact false for a segment whose copy here is suspect or being replaced: the owner is asked for it
-     */
-    public record Sources(
-            NodeStore store,
-            PoolDirectory directory,
-            PositionWaiters waiters,
-            ClusterView cluster,
-            RaftGroupView groups,
-            LeadershipCheck proof,
-            Peers peers,
-            IntPredicate intact) {}
-
     /** @param executor reads the store and may block; futures complete on it, or on gRPC's threads */
-    public LocalLookups(Sources sources, Executor executor) {
+    public LocalLookups(ReadSources sources, Executor executor) {
         this.sources = sources;
         this.executor = executor;
-        this.reader = new StoreReader(sources.store, sources.directory);
+        this.reader = new StoreReader(sources.store(), sources.directory());
         this.copies = new LocalReplicas(sources, reader);
-        this.unitReader = new UnitReader(sources.store, sources.directory);
-        LinearizableReader self = new LinearizableReader(reader, sources.groups, sources.proof, executor);
+        this.unitReader = new UnitReader(sources.store(), sources.directory());
+        LinearizableReader self = new LinearizableReader(reader, sources.groups(), sources.proof(), executor);
         this.owners = new LeaderReads(
-                sources.peers,
-                sources.groups,
+                sources.peers(),
+                sources.groups(),
                 self,
-                () -> sources.cluster.plan().clusterId(),
+                () -> sources.cluster().plan().clusterId(),
                 executor);
         this.levelCopies = new ReadBarrier(sources, copies, owners, executor);
         this.sharedLevel = new ReadBarrierBatcher(levelCopies::soon);
@@ -107,24 +89,25 @@ public final class LocalLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Answer> bySubscriber(
-            String subscriber, @Nullable String poolId, Demand demand, long deadlineNanos) {
-        @Nullable PoolEntry pool = poolId == null ? null : sources.directory.byId(poolId);
+    public CompletableFuture<LookupResult> bySubscriber(
+            String subscriber, @Nullable String poolId, ReadConsistency demand, long deadlineNanos) {
+        @Nullable PoolEntry pool = poolId == null ? null : sources.directory().byId(poolId);
         return look(LookupQuery.byAnySpelling(subscriber, poolId), pool, demand, deadlineNanos);
     }
 
     @Override
-    public Optional<Answer> atHand(String subscriber, List<String> poolIds) {
+    public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
         Set<Integer> concerned = poolIds.stream()
-                .map(sources.directory::byId)
+                .map(sources.directory()::byId)
                 .filter(Objects::nonNull)
                 .map(PoolEntry::segment)
                 .collect(Collectors.toCollection(TreeSet::new));
         LookupQuery inquiry = LookupQuery.byAnySpelling(subscriber, null);
-        Answer found = run(new LookupRun.Question(inquiry, concerned, segments(), Demand.LOCAL, System.nanoTime()))
+        LookupResult found = run(new LookupRun.Question(
+                        inquiry, concerned, segments(), ReadConsistency.LOCAL, System.nanoTime()))
                 .atHand();
         return Optional.ofNullable(found)
-                .map(answer -> new Answer(
+                .map(answer -> new LookupResult(
                         answer.allocations().stream()
                                 .filter(allocation -> poolIds.contains(allocation.poolId()))
                                 .toList(),
@@ -133,16 +116,17 @@ public final class LocalLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadlineNanos) {
-        @Nullable PoolEntry pool = sources.directory.containing(space, address);
+    public CompletableFuture<LookupResult> byAddress(
+            String space, Prefix address, ReadConsistency demand, long deadlineNanos) {
+        @Nullable PoolEntry pool = sources.directory().containing(space, address);
         return look(LookupQuery.byAddress(space, address), pool, demand, deadlineNanos);
     }
 
     @Override
-    public CompletableFuture<Answer> known(String subscriber) {
+    public CompletableFuture<LookupResult> known(String subscriber) {
         Set<Integer> all = segments();
         LookupRun run = run(new LookupRun.Question(
-                LookupQuery.bySubscriber(subscriber, null), all, all, Demand.LOCAL, System.nanoTime()));
+                LookupQuery.bySubscriber(subscriber, null), all, all, ReadConsistency.LOCAL, System.nanoTime()));
         return here(run::known);
     }
 
@@ -154,24 +138,26 @@ public final class LocalLookups implements Lookups {
     @Override
     public boolean leads(List<String> poolIds) {
         return poolIds.stream()
-                .map(sources.directory::byId)
+                .map(sources.directory()::byId)
                 .allMatch(pool ->
-                        pool != null && sources.groups.group(pool.segment()).leaderReady());
+                        pool != null && sources.groups().group(pool.segment()).leaderReady());
     }
 
     @Override
-    public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadlineNanos) {
+    public CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
         return guarded(() -> {
-            ConsistencyTokenValidator.requireSegment(demand.token(), sources.cluster.plan());
+            ConsistencyTokenValidator.requireSegment(
+                    demand.token(), sources.cluster().plan());
             return past.ask(question, demand, deadlineNanos);
         });
     }
 
     @Override
     public CompletableFuture<Map<Integer, Long>> level(
-            Demand demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
+            ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
         return guarded(() -> {
-            ConsistencyTokenValidator.requireSegment(demand.token(), sources.cluster.plan());
+            ConsistencyTokenValidator.requireSegment(
+                    demand.token(), sources.cluster().plan());
             return levelCopies.demanded(demand, segments, Map.of(), deadlineNanos);
         });
     }
@@ -179,7 +165,7 @@ public final class LocalLookups implements Lookups {
     @Override
     public CompletableFuture<Explanation> explain(String space, Prefix address, long deadlineNanos) {
         Supplier<Set<Integer>> concerned = () -> {
-            PoolEntry pool = sources.directory.containing(space, address);
+            PoolEntry pool = sources.directory().containing(space, address);
             return pool == null ? CATALOGUE : Set.of(pool.segment());
         };
         return explain(
@@ -203,7 +189,7 @@ public final class LocalLookups implements Lookups {
             Supplier<Set<Integer>> concerned,
             Supplier<List<UnitView>> reading,
             long deadlineNanos) {
-        return level.read(inquiry, Demand.LOCAL, concerned, reading, deadlineNanos)
+        return level.read(inquiry, ReadConsistency.LOCAL, concerned, reading, deadlineNanos)
                 .thenApply(found -> new Explanation(found.read(), found.asOf()));
     }
 
@@ -227,7 +213,7 @@ public final class LocalLookups implements Lookups {
     }
 
     private Set<Integer> segments() {
-        ClusterPlan plan = sources.cluster.plan();
+        ClusterPlan plan = sources.cluster().plan();
         Planned known = planned;
         if (known == null || known.plan != plan) {
             known = new Planned(
@@ -239,13 +225,13 @@ public final class LocalLookups implements Lookups {
         return known.segments;
     }
 
-    private CompletableFuture<Answer> look(
-            LookupQuery inquiry, @Nullable PoolEntry pool, Demand demand, long deadlineNanos) {
+    private CompletableFuture<LookupResult> look(
+            LookupQuery inquiry, @Nullable PoolEntry pool, ReadConsistency demand, long deadlineNanos) {
         Set<Integer> all = segments();
         Token token = demand.token();
         Set<Integer> concerned = pool == null ? all : Set.of(pool.segment());
         return guarded(() -> {
-            ConsistencyTokenValidator.requireSegment(token, sources.cluster.plan());
+            ConsistencyTokenValidator.requireSegment(token, sources.cluster().plan());
             return run(new LookupRun.Question(inquiry.reflecting(token), concerned, all, demand, deadlineNanos))
                     .answer();
         });

@@ -3,16 +3,18 @@ package io.nexus.api.service.lookup;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.read.ConsistencyTokenValidator;
 import io.nexus.api.service.read.LeaderReads;
 import io.nexus.api.service.read.LinearizableReader.Word;
 import io.nexus.api.service.read.LocalReplicas;
 import io.nexus.api.service.read.LookupQuery;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.PartialLookupResult;
 import io.nexus.api.service.read.PartialLookupResult.Part;
+import io.nexus.api.service.read.ReadBarrier;
 import io.nexus.api.service.read.ReadBarrierBatcher;
+import io.nexus.api.service.read.ReadSources;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.StoreReader;
 import io.nexus.crdt.Branches.Coverage;
@@ -37,8 +39,6 @@ import org.jspecify.annotations.Nullable;
  * as something of the answer is too old, or nothing was found and an owner concerned has not said so.
  */
 public final class LookupRun {
-    /** So long this node waits for a write before it asks the owner. */
-    public static final long TOKEN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** How long the owner is waited for where a copy that may be wrong could answer. */
     private static final long DOUBT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -47,14 +47,14 @@ public final class LookupRun {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    private final LocalLookups.Sources sources;
+    private final ReadSources sources;
     private final LocalReplicas copies;
     private final StoreReader reader;
     private final LeaderReads owners;
     private final ReadBarrierBatcher level;
     private final Executor executor;
     private final Question question;
-    private final Demand demand;
+    private final ReadConsistency demand;
 
     /**
      * What is asked.
@@ -62,10 +62,15 @@ public final class LookupRun {
      * @param concerned segments in which the answer may be, as far as this node knows
      * @param all segments in which it may be whatever this node knows
      */
-    record Question(LookupQuery inquiry, Set<Integer> concerned, Set<Integer> all, Demand demand, long deadlineNanos) {}
+    record Question(
+            LookupQuery inquiry,
+            Set<Integer> concerned,
+            Set<Integer> all,
+            ReadConsistency demand,
+            long deadlineNanos) {}
 
     LookupRun(
-            LocalLookups.Sources sources,
+            ReadSources sources,
             LocalReplicas copies,
             StoreReader reader,
             LeaderReads owners,
@@ -82,8 +87,8 @@ public final class LookupRun {
         this.demand = question.demand;
     }
 
-    CompletableFuture<Answer> answer() {
-        Answer atHand = demand.strict() ? null : atHand();
+    CompletableFuture<LookupResult> answer() {
+        LookupResult atHand = demand.strict() ? null : atHand();
         return atHand == null ? answerFurther() : CompletableFuture.completedFuture(atHand);
     }
 
@@ -92,7 +97,7 @@ public final class LookupRun {
      * asks, because to hand them to another and back costs as much as to answer them. Null: not so.
      */
     @Nullable
-    Answer atHand() {
+    LookupResult atHand() {
         try {
             return question.concerned == question.all ? anywhereAtHand() : hereAtHand();
         } catch (RuntimeException notSo) { // mostly that it is on disk; a failure comes again, and is told, further on
@@ -100,7 +105,7 @@ public final class LookupRun {
         }
     }
 
-    private @Nullable Answer hereAtHand() {
+    private @Nullable LookupResult hereAtHand() {
         if (!isIntact()) {
             return null;
         }
@@ -108,31 +113,31 @@ public final class LookupRun {
         return found.foundAny() ? found.answer(System.nanoTime()) : null;
     }
 
-    private @Nullable Answer anywhereAtHand() {
+    private @Nullable LookupResult anywhereAtHand() {
         LocalReplicas.Moment moment = copies.moment(question.all); // before the rows: they are at least of then
         Map<Integer, List<Allocation>> rows =
                 moment.intact() ? reader.readCached(question.inquiry, question.all) : Map.of();
         return rows.isEmpty() ? null : PartialLookupResult.answer(rows.values(), moment.asOf());
     }
 
-    private CompletableFuture<Answer> answerFurther() {
+    private CompletableFuture<LookupResult> answerFurther() {
         Token token = demand.token();
         if (token == null || !question.concerned.contains(token.stream())) {
             return CompletableFuture.completedFuture(demand.owner() ? question.concerned : Set.<Integer>of())
                     .thenComposeAsync(this::read, executor);
         }
-        long nanos = Math.min(TOKEN_WAIT_NANOS, question.deadlineNanos - System.nanoTime());
+        long nanos = Math.min(ReadBarrier.TOKEN_WAIT_NANOS, question.deadlineNanos - System.nanoTime());
         return sources.waiters()
                 .await(token, demand.owner() ? 0 : nanos)
                 .thenComposeAsync(coverage -> afterWaiting(token, coverage), executor);
     }
 
     /** What this node's copies say, without asking anybody. Blocks on disk. */
-    Answer known() {
+    LookupResult known() {
         return readHere(question.concerned).answer(System.nanoTime());
     }
 
-    private CompletableFuture<Answer> afterWaiting(Token token, Coverage coverage) {
+    private CompletableFuture<LookupResult> afterWaiting(Token token, Coverage coverage) {
         if (coverage == Coverage.LOST) {
             return CompletableFuture.failedFuture(ConsistencyTokenValidator.lost(token));
         }
@@ -144,7 +149,7 @@ public final class LookupRun {
     }
 
     /** @param demanded segments for which this node's word is not enough, however good its copy */
-    private CompletableFuture<Answer> read(Set<Integer> demanded) {
+    private CompletableFuture<LookupResult> read(Set<Integer> demanded) {
         if (demanded.isEmpty() && isIntact()) {
             PartialLookupResult local = readHere(question.concerned);
             boolean isEnough = local.foundAny() || demand.strict();
@@ -166,7 +171,7 @@ public final class LookupRun {
                     }
                     return doubtful.foundAny()
                             ? CompletableFuture.completedFuture(doubtful.answer(System.nanoTime()))
-                            : CompletableFuture.<Answer>failedFuture(failure);
+                            : CompletableFuture.<LookupResult>failedFuture(failure);
                 })
                 .thenCompose(Function.identity());
     }
@@ -175,11 +180,11 @@ public final class LookupRun {
      * Nothing was found. Whether there is something by now is read here again once the owners have said how far they are: they
      * are asked for many lookups at once, and not what each wants to know.
      */
-    private CompletableFuture<Answer> onceLevel() {
+    private CompletableFuture<LookupResult> onceLevel() {
         return level.of(question.concerned).thenComposeAsync(this::readLevel, executor);
     }
 
-    private CompletableFuture<Answer> readLevel(Map<Integer, Long> since) {
+    private CompletableFuture<LookupResult> readLevel(Map<Integer, Long> since) {
         if (isIntact()) {
             PartialLookupResult again = readHere(question.concerned);
             boolean isOpen = since.keySet().stream().anyMatch(segment -> reader.poolOpen(question.inquiry, segment));
@@ -195,7 +200,7 @@ public final class LookupRun {
     }
 
     /** Answers if what was gathered is enough, else asks for what is open. Each round confirms at least one segment. */
-    private CompletableFuture<Answer> complete(PartialLookupResult gathered) {
+    private CompletableFuture<LookupResult> complete(PartialLookupResult gathered) {
         long now = System.nanoTime();
         long bound = demand.maxStalenessMillis();
         Set<Integer> tooOld = bound == 0 ? Set.of() : gathered.olderThan(bound, now);
@@ -240,7 +245,7 @@ public final class LookupRun {
             if (word.segment() == META_SEGMENT) {
                 Token then = new Token(META_SEGMENT, word.incarnation(), word.seq());
                 return sources.waiters()
-                        .await(then, TOKEN_WAIT_NANOS)
+                        .await(then, ReadBarrier.TOKEN_WAIT_NANOS)
                         .thenApplyAsync(
                                 coverage -> {
                                     if (coverage == Coverage.NOT_YET) {

@@ -13,6 +13,8 @@ import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.ReservationPeriod;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
+import io.nexus.api.service.read.LookupResult;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
@@ -46,10 +48,10 @@ public final class LookupService {
      *
      * @param holdings IPv4 before IPv6, newest first; empty only if every owner concerned agreed
      */
-    public record Found(List<AllocationView> holdings, List<Lookups.AsOf> asOf, String answeredBy) {
+    public record Found(List<AllocationView> holdings, List<ReadPosition> asOf, String answeredBy) {
         /** The answer is at most this old, in milliseconds; -1: unknown. */
         public long stalenessMillis() {
-            return Lookups.AsOf.stalenessMillis(asOf);
+            return ReadPosition.stalenessMillis(asOf);
         }
 
         private Found requestedAs(String subscriber) {
@@ -125,7 +127,7 @@ public final class LookupService {
             List<HistoryEntry> tenures,
             List<ReservationPeriod> reservations,
             boolean truncated,
-            List<Lookups.AsOf> asOf,
+            List<ReadPosition> asOf,
             String answeredBy,
             long knownFromMillis) {}
 
@@ -152,7 +154,7 @@ public final class LookupService {
      * @param outlooks for a subscriber in a pool: what it would be given there now
      */
     public record Explained(
-            List<UnitView> units, List<DryRunResult> outlooks, List<Lookups.AsOf> asOf, String answeredBy) {
+            List<UnitView> units, List<DryRunResult> outlooks, List<ReadPosition> asOf, String answeredBy) {
         /** Only of the pools that these are about. */
         public Explained with(List<DryRunResult> further) {
             List<UnitView> there = units.stream()
@@ -233,7 +235,7 @@ public final class LookupService {
     }
 
     /** @param isFilling that nothing was found says nothing yet */
-    private Found found(Lookups.Answer answer, boolean isFilling) {
+    private Found found(LookupResult answer, boolean isFilling) {
         if (answer.allocations().isEmpty() && isFilling) {
             throw Problem.retry(
                             Reason.SEGMENT_RECOVERING,
@@ -244,7 +246,7 @@ public final class LookupService {
         return new Found(holdings(answer), answer.asOf(), selfId);
     }
 
-    private List<AllocationView> holdings(Lookups.Answer answer) {
+    private List<AllocationView> holdings(LookupResult answer) {
         return answer.allocations().stream()
                 .map(allocation -> new AllocationView(allocation, directory.byInstance(allocation.instance())))
                 .toList();

@@ -1,10 +1,10 @@
 package io.nexus.api.service.lookup;
 
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.directory.PoolGroupFinder;
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.PartialLookupResult;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PoolGroupLookups {
     private static final Set<Integer> CATALOGUE = Set.of(0);
-    private static final Demand OWNER = new Demand(null, 0, true);
+    private static final ReadConsistency OWNER = new ReadConsistency(null, 0, true);
     /** How long the catalogue's owner is waited for where something was found. */
     private static final long DOUBT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -44,16 +44,16 @@ public final class PoolGroupLookups {
     }
 
     /** @param poolId of a pool or a group; null: all */
-    public CompletableFuture<Answer> bySubscriber(
-            String subscriber, @Nullable String poolId, Demand demand, long deadlineNanos) {
-        CompletableFuture<Answer> answer = poolId == null || groups.isPool(poolId)
+    public CompletableFuture<LookupResult> bySubscriber(
+            String subscriber, @Nullable String poolId, ReadConsistency demand, long deadlineNanos) {
+        CompletableFuture<LookupResult> answer = poolId == null || groups.isPool(poolId)
                 ? lookups.bySubscriber(subscriber, poolId, demand, deadlineNanos)
                 : new Search(subscriber, poolId, demand, deadlineNanos).answer();
         return answer.thenApply(found -> ofBestSpelling(subscriber, found));
     }
 
     /** Segments and pools answer separately, so they may have matched different spellings of the id. */
-    private static Answer ofBestSpelling(String subscriber, Answer answer) {
+    private static LookupResult ofBestSpelling(String subscriber, LookupResult answer) {
         List<Allocation> all = answer.allocations();
         boolean isMixed = false;
         for (int i = 1; i < all.size(); i++) {
@@ -65,7 +65,7 @@ public final class PoolGroupLookups {
         List<String> spellings = Ids.spellings(subscriber);
         String best = Collections.min(
                 all.stream().map(PoolGroupLookups::holder).toList(), Comparator.comparingInt(spellings::indexOf));
-        return new Answer(
+        return new LookupResult(
                 all.stream()
                         .filter(allocation -> holder(allocation).equals(best))
                         .toList(),
@@ -80,17 +80,17 @@ public final class PoolGroupLookups {
     private final class Search {
         private final String subscriber;
         private final String id;
-        private final Demand demand;
+        private final ReadConsistency demand;
         private final long deadlineNanos;
 
-        private Search(String subscriber, String id, Demand demand, long deadlineNanos) {
+        private Search(String subscriber, String id, ReadConsistency demand, long deadlineNanos) {
             this.subscriber = subscriber;
             this.id = id;
             this.demand = demand;
             this.deadlineNanos = deadlineNanos;
         }
 
-        private CompletableFuture<Answer> answer() {
+        private CompletableFuture<LookupResult> answer() {
             GroupEntry group = groups.here(id);
             Token token = demand.token();
             return group == null || token == null || groups.isIn(group, token.stream())
@@ -100,25 +100,25 @@ public final class PoolGroupLookups {
                             .thenCompose(level -> answer(groups.here(id)));
         }
 
-        private CompletableFuture<Answer> answer(@Nullable GroupEntry group) {
+        private CompletableFuture<LookupResult> answer(@Nullable GroupEntry group) {
             return look(group)
                     .thenCompose(answer -> answer.allocations().isEmpty() || demand.owner()
                             ? ofAllPools(group, answer)
                             : CompletableFuture.completedFuture(answer));
         }
 
-        private CompletableFuture<Answer> look(@Nullable GroupEntry group) {
+        private CompletableFuture<LookupResult> look(@Nullable GroupEntry group) {
             return group == null
                     ? lookups.bySubscriber(subscriber, id, demand, deadlineNanos)
                     : inGroup(group, subscriber, demand, deadlineNanos);
         }
 
         /** Looks again if this node's list of the group's pools was an old one. */
-        private CompletableFuture<Answer> ofAllPools(@Nullable GroupEntry group, Answer answer) {
+        private CompletableFuture<LookupResult> ofAllPools(@Nullable GroupEntry group, LookupResult answer) {
             boolean foundAny = !answer.allocations().isEmpty();
             long now = System.nanoTime();
             long until = now + Math.min(deadlineNanos - now, foundAny ? DOUBT_NANOS : Long.MAX_VALUE);
-            CompletableFuture<Answer> sure = lookups.level(OWNER, () -> CATALOGUE, until)
+            CompletableFuture<LookupResult> sure = lookups.level(OWNER, () -> CATALOGUE, until)
                     .thenCompose(level -> {
                         GroupEntry latest = groups.here(id);
                         return Objects.equals(latest, group) ? CompletableFuture.completedFuture(answer) : look(latest);
@@ -127,19 +127,21 @@ public final class PoolGroupLookups {
         }
     }
 
-    private CompletableFuture<Answer> inGroup(GroupEntry group, String subscriber, Demand demand, long deadlineNanos) {
-        Optional<Answer> atHand =
-                demand.equals(Demand.LOCAL) ? lookups.atHand(subscriber, group.pools()) : Optional.empty();
+    private CompletableFuture<LookupResult> inGroup(
+            GroupEntry group, String subscriber, ReadConsistency demand, long deadlineNanos) {
+        Optional<LookupResult> atHand =
+                demand.equals(ReadConsistency.LOCAL) ? lookups.atHand(subscriber, group.pools()) : Optional.empty();
         // What is only offered may not be what the subscriber sits on.
         return atHand.filter(answer -> isAnyMoreThanOffered(answer.allocations()))
                 .map(answer ->
-                        CompletableFuture.completedFuture(new Answer(shown(answer.allocations()), answer.asOf())))
+                        CompletableFuture.completedFuture(new LookupResult(shown(answer.allocations()), answer.asOf())))
                 .orElseGet(() -> CompletableFuture.completedFuture(group)
                         .thenComposeAsync(all -> ofEach(all, subscriber, demand, deadlineNanos), lookups::together));
     }
 
-    private CompletableFuture<Answer> ofEach(GroupEntry group, String subscriber, Demand demand, long deadlineNanos) {
-        List<CompletableFuture<Answer>> asked = group.pools().stream()
+    private CompletableFuture<LookupResult> ofEach(
+            GroupEntry group, String subscriber, ReadConsistency demand, long deadlineNanos) {
+        List<CompletableFuture<LookupResult>> asked = group.pools().stream()
                 .map(pool -> lookups.bySubscriber(subscriber, pool, demand, deadlineNanos))
                 .toList();
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
@@ -147,11 +149,11 @@ public final class PoolGroupLookups {
                 .thenCompose(Function.identity());
     }
 
-    private static CompletableFuture<Answer> together(List<CompletableFuture<Answer>> asked) {
+    private static CompletableFuture<LookupResult> together(List<CompletableFuture<LookupResult>> asked) {
         List<Allocation> found = new ArrayList<>();
-        Map<Integer, AsOf> asOf = new TreeMap<>();
-        CompletableFuture<Answer> failed = null;
-        for (CompletableFuture<Answer> each : asked) {
+        Map<Integer, ReadPosition> asOf = new TreeMap<>();
+        CompletableFuture<LookupResult> failed = null;
+        for (CompletableFuture<LookupResult> each : asked) {
             if (each.isCompletedExceptionally()) {
                 failed = each;
                 continue;
@@ -161,7 +163,7 @@ public final class PoolGroupLookups {
         }
         return found.isEmpty() && failed != null
                 ? failed
-                : CompletableFuture.completedFuture(new Answer(shown(found), List.copyOf(asOf.values())));
+                : CompletableFuture.completedFuture(new LookupResult(shown(found), List.copyOf(asOf.values())));
     }
 
     private static boolean isAnyMoreThanOffered(List<Allocation> found) {
@@ -178,7 +180,7 @@ public final class PoolGroupLookups {
     }
 
     /** What is told is true of all that was read. */
-    private static AsOf older(AsOf one, AsOf other) {
+    private static ReadPosition older(ReadPosition one, ReadPosition other) {
         boolean isOneOlder = one.stalenessMillis() < 0
                 || (other.stalenessMillis() >= 0 && one.stalenessMillis() > other.stalenessMillis());
         return isOneOlder ? one : other;

@@ -2,8 +2,8 @@ package io.nexus.api.service.lookup;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.directory.PoolGroupFinder;
-import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
@@ -26,7 +26,7 @@ import java.util.function.Function;
  * succeed, with different addresses. Thread-safe, never blocks.
  */
 public final class SubscriberResolver {
-    private static final Demand LINEARIZABLE = new Demand(null, 0, true);
+    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
 
     /** After this time without a leader's confirmation, the write goes on with what the local replica has. */
     private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -110,7 +110,7 @@ public final class SubscriberResolver {
     private CompletableFuture<List<Allocation>> held(String id, String poolId, long deadlineNanos) {
         long now = System.nanoTime();
         long until = now + Math.min((deadlineNanos - now) / 2, LOOKUP_TIMEOUT_NANOS);
-        return lookup(id, poolId, Demand.LOCAL, List.of(), until)
+        return lookup(id, poolId, ReadConsistency.LOCAL, List.of(), until)
                 .thenCompose(local -> local.isEmpty() || holder(local).equals(id)
                         ? CompletableFuture.completedFuture(local)
                         : lookup(id, poolId, LINEARIZABLE, local, until));
@@ -118,7 +118,7 @@ public final class SubscriberResolver {
 
     /** A failed lookup does not fail the write, which has its own retries and reports its own error. */
     private CompletableFuture<List<Allocation>> lookup(
-            String id, String poolId, Demand demand, List<Allocation> fallback, long deadlineNanos) {
+            String id, String poolId, ReadConsistency demand, List<Allocation> fallback, long deadlineNanos) {
         return Futures.guarded(() -> grouped.bySubscriber(id, poolId, demand, deadlineNanos))
                 .handle((answer, thrown) -> answer == null ? fallback : answer.allocations());
     }

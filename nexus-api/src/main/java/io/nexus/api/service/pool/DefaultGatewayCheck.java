@@ -4,8 +4,9 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.lookup.Lookups;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Claimant;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
  * between. Thread-safe, never blocks.
  */
 final class DefaultGatewayCheck {
-    private static final Demand BY_ITS_OWNER = new Demand(null, 0, true);
+    private static final ReadConsistency BY_ITS_OWNER = new ReadConsistency(null, 0, true);
 
     /** The pool is as it was for certain. After anything else it may still change: the reservation stays, and says what it is for. */
     private static final Set<Reason> REFUSED = Set.of(
@@ -92,7 +93,7 @@ final class DefaultGatewayCheck {
                 });
     }
 
-    private static RuntimeException taken(Prefix gateway, PoolSpec pool, Lookups.Answer answer) {
+    private static RuntimeException taken(Prefix gateway, PoolSpec pool, LookupResult answer) {
         return Problem.of(
                         Reason.ADDRESS_TAKEN,
                         "gateways would take %s of pool %s for their own address, and subscriber %s has it: release that"

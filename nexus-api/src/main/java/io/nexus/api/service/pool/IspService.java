@@ -13,9 +13,9 @@ import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.lookup.Lookups.Role;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.service.read.ReplicaRole;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.CatalogueCommand.FindIsp;
@@ -97,10 +97,10 @@ public final class IspService {
      */
     public record Written(IspEntry entry, boolean created, Token token) {}
 
-    public record Read(IspEntry entry, AsOf asOf, String answeredBy) {}
+    public record Read(IspEntry entry, ReadPosition asOf, String answeredBy) {}
 
     /** By id. */
-    public record Listed(List<IspEntry> entries, AsOf asOf, String answeredBy) {}
+    public record Listed(List<IspEntry> entries, ReadPosition asOf, String answeredBy) {}
 
     /** @param ifRevision 0: only if there is none; null: whatever there is */
     public CompletableFuture<Written> put(Request request, @Nullable Integer ifRevision, long deadlineNanos) {
@@ -171,7 +171,7 @@ public final class IspService {
     }
 
     private CompletableFuture<Read> read(String id, ReplicaFreshness copies, long deadlineNanos) {
-        AsOf here = copies.of(META_SEGMENT);
+        ReadPosition here = copies.of(META_SEGMENT);
         IspEntry known = directory.isp(id);
         if (known != null) {
             return CompletableFuture.completedFuture(new Read(known, here, ages.selfId()));
@@ -181,19 +181,19 @@ public final class IspService {
                     refuse(decided);
                     return new Read(
                             ((Outcome.IspAccepted) decided.outcome()).isp(),
-                            new AsOf(
+                            new ReadPosition(
                                     META_SEGMENT,
                                     decided.token().incarnation(),
                                     decided.token().seq(),
                                     0,
-                                    Role.OWNER),
+                                    ReplicaRole.OWNER),
                             ages.selfId());
                 });
     }
 
     public CompletableFuture<Listed> list(Requests.Freshness freshness, long deadlineNanos) {
         return ages.catalogueOnce(freshness, deadlineNanos).thenApply(copies -> {
-            AsOf here = copies.of(META_SEGMENT);
+            ReadPosition here = copies.of(META_SEGMENT);
             return new Listed(directory.isps(), here, ages.selfId());
         });
     }

@@ -17,7 +17,7 @@ import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
 import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.Lookups;
-import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.CatalogueCommand;
@@ -82,7 +82,7 @@ public final class PoolGroupService {
     public record Written(GroupView group, boolean changed, Token token) {}
 
     /** @param asOf of the catalogue and of the segments of their pools */
-    public record GroupsSeen(List<GroupView> groups, List<AsOf> asOf) {}
+    public record GroupsSeen(List<GroupView> groups, List<ReadPosition> asOf) {}
 
     public CompletableFuture<Written> create(String id, List<String> poolIds, long deadlineNanos) {
         return create(id, poolIds, Idempotency.NONE, deadlineNanos);
@@ -150,14 +150,14 @@ public final class PoolGroupService {
     /** One group, as fresh as a caller wants it; fails with NO_SUCH_POOL. */
     public CompletableFuture<GroupsSeen> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         if (freshness.equals(Requests.Freshness.ANY)) {
-            Map<Integer, AsOf> before = ages.now();
+            Map<Integer, ReadPosition> before = ages.now();
             return get(id, deadlineNanos).thenApply(group -> seen(before, List.of(group)));
         }
         return guarded(() -> {
             RequestValidator.pool("id", id);
             return ages.once(freshness, true, () -> segments(directory.group(id)), deadlineNanos)
                     .thenApply(copies -> {
-                        Map<Integer, AsOf> before = copies.now();
+                        Map<Integer, ReadPosition> before = copies.now();
                         GroupEntry group = directory.group(id);
                         if (group == null) {
                             throw noSuchGroup(id);
@@ -175,7 +175,7 @@ public final class PoolGroupService {
                         directory.groups().stream().map(this::view).toList()));
     }
 
-    private GroupsSeen seen(Map<Integer, AsOf> before, List<GroupView> groups) {
+    private GroupsSeen seen(Map<Integer, ReadPosition> before, List<GroupView> groups) {
         return new GroupsSeen(
                 groups,
                 ReplicaFreshness.pick(

@@ -5,8 +5,8 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.LookupService;
-import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.pool.PoolService.PoolView;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import java.util.List;
 import java.util.Map;
@@ -28,21 +28,22 @@ public final class PoolReader {
     }
 
     /** @param asOf of the catalogue and of the pools' segments */
-    public record PoolsSeen(List<PoolView> pools, List<AsOf> asOf) {
-        private static PoolsSeen of(Map<Integer, AsOf> before, List<PoolView> pools) {
-            return new PoolsSeen(pools, ReplicaFreshness.pick(before, pools.stream()));
+    public record PoolsSeen(List<PoolView> pools, List<ReadPosition> asOf) {
+        private static PoolsSeen of(Map<Integer, ReadPosition> before, List<PoolView> pools) {
+            return new PoolsSeen(
+                    pools, ReplicaFreshness.pick(before, pools.stream().map(PoolView::entry)));
         }
     }
 
     /** One pool; fails with NO_SUCH_POOL. */
     public CompletableFuture<PoolsSeen> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         if (freshness.equals(Requests.Freshness.ANY)) {
-            Map<Integer, AsOf> before = pools.ages().now();
+            Map<Integer, ReadPosition> before = pools.ages().now();
             return pools.get(id, deadlineNanos).thenApply(pool -> PoolsSeen.of(before, List.of(pool)));
         }
         String known = RequestValidator.pool("id", id);
         return once(List.of(known), freshness, deadlineNanos).thenApply(copies -> {
-            Map<Integer, AsOf> before = copies.now();
+            Map<Integer, ReadPosition> before = copies.now();
             List<PoolView> found = pools.known(List.of(known));
             if (found.isEmpty()) {
                 throw PoolFinder.noSuchPool("id", known);
@@ -67,17 +68,19 @@ public final class PoolReader {
     }
 
     /** @param asOf of the catalogue and of the pool's segment */
-    public record ReservationsSeen(List<UnitReader.Reservation> reservations, List<AsOf> asOf) {}
+    public record ReservationsSeen(List<UnitReader.Reservation> reservations, List<ReadPosition> asOf) {}
 
     /** What is reserved in a pool; fails with NO_SUCH_POOL. */
     public CompletableFuture<ReservationsSeen> reservations(
             String poolId, Requests.Freshness freshness, long deadlineNanos) {
         List<String> asked = List.of(RequestValidator.pool("pool_id", poolId));
         return once(asked, freshness, deadlineNanos).thenCompose(copies -> {
-            Map<Integer, AsOf> before = copies.now();
+            Map<Integer, ReadPosition> before = copies.now();
             return lookups.reservations(poolId)
-                    .thenApply(found ->
-                            new ReservationsSeen(found, ReplicaFreshness.pick(before, pools.known(asked).stream())));
+                    .thenApply(found -> new ReservationsSeen(
+                            found,
+                            ReplicaFreshness.pick(
+                                    before, pools.known(asked).stream().map(PoolView::entry))));
         });
     }
 

@@ -1,8 +1,8 @@
 package io.nexus.api.service.query;
 
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.query.Queries.Listing;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
@@ -26,7 +26,7 @@ public final class AllocationStream implements AutoCloseable {
     private final Queries queries;
     private final ReplicaFreshness copies;
     private final AllocationFilter filter;
-    private final List<AsOf> asOf;
+    private final List<ReadPosition> asOf;
     private final Runnable closed;
     private final long nowMillis;
 
@@ -35,14 +35,14 @@ public final class AllocationStream implements AutoCloseable {
     private boolean over;
 
     /** A snapshot for the rows of one pool. */
-    private record Held(int instance, StoreSnapshot rows, Map<Integer, AsOf> asOf) {}
+    private record Held(int instance, StoreSnapshot rows, Map<Integer, ReadPosition> asOf) {}
 
     AllocationStream(
             Queries queries,
             ReplicaFreshness copies,
             AllocationFilter filter,
             PageToken from,
-            List<AsOf> asOf,
+            List<ReadPosition> asOf,
             Runnable closed) {
         this.queries = queries;
         this.copies = copies;
@@ -54,7 +54,7 @@ public final class AllocationStream implements AutoCloseable {
     }
 
     /** How fresh the copies were when it began: what it tells is as fresh, or fresher. */
-    public List<AsOf> asOf() {
+    public List<ReadPosition> asOf() {
         return asOf;
     }
 
@@ -98,7 +98,7 @@ public final class AllocationStream implements AutoCloseable {
         return done(page, view.asOf);
     }
 
-    private Listing done(PageReader.Page page, Map<Integer, AsOf> asOf) {
+    private Listing done(PageReader.Page page, Map<Integer, ReadPosition> asOf) {
         next = page.next();
         return queries.listing(filter, page, asOf);
     }
@@ -110,7 +110,7 @@ public final class AllocationStream implements AutoCloseable {
             return before;
         }
         letGo(before);
-        Map<Integer, AsOf> asOf = copies.now();
+        Map<Integer, ReadPosition> asOf = copies.now();
         StoreSnapshot rows = copies.store().segment(pool.segment()).snapshot();
         if (rows == null) {
             return null;

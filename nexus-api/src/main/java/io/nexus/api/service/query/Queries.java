@@ -7,7 +7,7 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
-import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
@@ -63,7 +63,7 @@ public final class Queries {
      *
      * @param next token of the next page; "": there is no more
      */
-    public record Listing(List<AllocationView> holdings, String next, List<AsOf> asOf, String answeredBy) {}
+    public record Listing(List<AllocationView> holdings, String next, List<ReadPosition> asOf, String answeredBy) {}
 
     /**
      * Which page.
@@ -92,12 +92,12 @@ public final class Queries {
 
     private Listing page(AllocationFilter filter, PageToken from, int max, ReplicaFreshness copies) {
         List<PoolEntry> wanted = pools(filter, from);
-        Map<Integer, AsOf> asOf = copies.now();
+        Map<Integer, ReadPosition> asOf = copies.now();
         PageReader reader = new PageReader(filter, clock.millis(), ages.store()::segment);
         return listing(filter, reader.read(wanted, from, max), asOf);
     }
 
-    Listing listing(AllocationFilter filter, PageReader.Page page, Map<Integer, AsOf> asOf) {
+    Listing listing(AllocationFilter filter, PageReader.Page page, Map<Integer, ReadPosition> asOf) {
         PageToken next = page.next();
         return new Listing(
                 page.holdings(),
@@ -133,7 +133,7 @@ public final class Queries {
     }
 
     private AllocationStream stream(AllocationFilter filter, PageToken from, ReplicaFreshness copies) {
-        Map<Integer, AsOf> now = copies.now();
+        Map<Integer, ReadPosition> now = copies.now();
         List<PoolEntry> wanted = pools(filter, from); // a mistake is told before the first page
         Set<Integer> segments = wanted.stream().map(PoolEntry::segment).collect(Collectors.toSet());
         segments.add(CATALOGUE);

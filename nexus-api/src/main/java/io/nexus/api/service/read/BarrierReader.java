@@ -2,8 +2,7 @@ package io.nexus.api.service.read;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
-import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.read.PartialLookupResult.Part;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,7 @@ public final class BarrierReader {
      * @param asOf of each segment that was concerned
      * @param behind those of them, and of the catalogue, whose copies may not have everything: something may be missing
      */
-    public record Level<T>(T read, List<AsOf> asOf, Set<Integer> behind) {}
+    public record Level<T>(T read, List<ReadPosition> asOf, Set<Integer> behind) {}
 
     /**
      * @param demand fails where it cannot be met
@@ -42,7 +41,7 @@ public final class BarrierReader {
      */
     public <T> CompletableFuture<Level<T>> read(
             LookupQuery inquiry,
-            Demand demand,
+            ReadConsistency demand,
             Supplier<Set<Integer>> concerned,
             Supplier<T> reading,
             long deadlineNanos) {

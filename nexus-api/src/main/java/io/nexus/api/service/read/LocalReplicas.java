@@ -1,9 +1,6 @@
 package io.nexus.api.service.read;
 
 import io.nexus.api.raft.RaftGroupView.GroupState;
-import io.nexus.api.service.lookup.LocalLookups;
-import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.lookup.Lookups.Role;
 import io.nexus.api.service.read.PartialLookupResult.Part;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +17,7 @@ public final class LocalReplicas {
      */
     private static final long KEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private final LocalLookups.Sources sources;
+    private final ReadSources sources;
     private final StoreReader reader;
     private final Map<Integer, Seen> kept = new ConcurrentHashMap<>();
 
@@ -37,9 +34,9 @@ public final class LocalReplicas {
      * @param intact every one of them
      * @param asOf what is read until the next moment is at most this old
      */
-    public record Moment(Set<Integer> segments, long nanos, boolean intact, List<AsOf> asOf) {}
+    public record Moment(Set<Integer> segments, long nanos, boolean intact, List<ReadPosition> asOf) {}
 
-    public LocalReplicas(LocalLookups.Sources sources, StoreReader reader) {
+    public LocalReplicas(ReadSources sources, StoreReader reader) {
         this.sources = sources;
         this.reader = reader;
     }
@@ -48,7 +45,8 @@ public final class LocalReplicas {
     public Part part(int segment) {
         long now = System.nanoTime();
         GroupState group = sources.groups().group(segment);
-        Role role = group.leaderReady() ? Role.OWNER : group.hosted() ? Role.MEMBER : Role.FOLLOWER;
+        ReplicaRole role =
+                group.leaderReady() ? ReplicaRole.OWNER : group.hosted() ? ReplicaRole.MEMBER : ReplicaRole.FOLLOWER;
         // The clock, then the age, then the position: each may only be better than the one before says.
         long staleness = sources.cluster().stalenessMillis(segment);
         long asOf = now - TimeUnit.MILLISECONDS.toNanos(Math.max(0, staleness));
@@ -67,7 +65,7 @@ public final class LocalReplicas {
         Moment last = moment;
         if (last == null || last.segments != all || now - last.nanos >= MOMENT_NANOS) {
             boolean intact = all.stream().allMatch(this::intact);
-            List<AsOf> asOf = all.stream()
+            List<ReadPosition> asOf = all.stream()
                     .map(segment -> recentPart(segment).asOf(now + MOMENT_NANOS))
                     .toList();
             last = new Moment(all, now, intact, asOf);

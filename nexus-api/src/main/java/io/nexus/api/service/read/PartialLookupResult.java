@@ -2,9 +2,6 @@ package io.nexus.api.service.read;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.lookup.Lookups.Role;
 import io.nexus.api.service.read.LinearizableReader.Word;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.Allocation;
@@ -45,13 +42,13 @@ public record PartialLookupResult(Map<Integer, Part> parts, boolean poolOpen) {
             int segment,
             int incarnation,
             long seq,
-            Role role,
+            ReplicaRole role,
             boolean confirmed,
             boolean known,
             long asOfNanos,
             List<Allocation> allocations) {
         /** Of a copy on this node, without its rows. */
-        static Part of(int segment, @Nullable Position position, Role role, boolean known, long asOfNanos) {
+        static Part of(int segment, @Nullable Position position, ReplicaRole role, boolean known, long asOfNanos) {
             int incarnation = position == null ? 0 : position.incarnation();
             long seq = position == null ? 0 : position.seq();
             return new Part(segment, incarnation, seq, role, false, known, asOfNanos, List.of());
@@ -79,8 +76,8 @@ public record PartialLookupResult(Map<Integer, Part> parts, boolean poolOpen) {
             return known ? TimeUnit.NANOSECONDS.toMillis(nanos + TimeUnit.MILLISECONDS.toNanos(1) - 1) : -1;
         }
 
-        public AsOf asOf(long nowNanos) {
-            return new AsOf(segment, incarnation, seq, ageMillis(nowNanos), role);
+        public ReadPosition asOf(long nowNanos) {
+            return new ReadPosition(segment, incarnation, seq, ageMillis(nowNanos), role);
         }
     }
 
@@ -108,7 +105,7 @@ public record PartialLookupResult(Map<Integer, Part> parts, boolean poolOpen) {
                         word.segment(),
                         word.incarnation(),
                         word.seq(),
-                        Role.OWNER,
+                        ReplicaRole.OWNER,
                         true,
                         true,
                         askedNanos,
@@ -145,9 +142,9 @@ public record PartialLookupResult(Map<Integer, Part> parts, boolean poolOpen) {
         return parts.values().stream().filter(which).map(Part::segment).collect(Collectors.toSet());
     }
 
-    public Answer answer(long nowNanos) {
+    public LookupResult answer(long nowNanos) {
         List<List<Allocation>> found = new ArrayList<>(parts.size());
-        List<AsOf> asOf = new ArrayList<>(parts.size());
+        List<ReadPosition> asOf = new ArrayList<>(parts.size());
         for (Part part : parts.values()) {
             found.add(part.allocations);
             if (part.segment != META_SEGMENT) {
@@ -158,10 +155,10 @@ public record PartialLookupResult(Map<Integer, Part> parts, boolean poolOpen) {
     }
 
     /** @param found by segment */
-    public static Answer answer(Collection<List<Allocation>> found, List<AsOf> asOf) {
+    public static LookupResult answer(Collection<List<Allocation>> found, List<ReadPosition> asOf) {
         List<Allocation> all = new ArrayList<>();
         found.forEach(all::addAll);
         all.sort(SHOWN_ORDER);
-        return new Answer(all, asOf);
+        return new LookupResult(all, asOf);
     }
 }

@@ -3,10 +3,7 @@ package io.nexus.api.service.read;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.lookup.LocalLookups;
-import io.nexus.api.service.lookup.LookupRun;
-import io.nexus.api.service.lookup.Lookups;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.read.LinearizableReader.Word;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Token;
@@ -28,6 +25,9 @@ import java.util.function.Supplier;
  * this node's {@link System#nanoTime}. Thread-safe, never blocks.
  */
 public final class ReadBarrier {
+    /** Time to wait for the write of a consistency token before the leader is asked. */
+    public static final long TOKEN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** A copy that takes longer is not about to get there. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Nor is one that many wait for. */
@@ -39,12 +39,12 @@ public final class ReadBarrier {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    private final LocalLookups.Sources sources;
+    private final ReadSources sources;
     private final LocalReplicas copies;
     private final LeaderReads owners;
     private final Executor executor;
 
-    public ReadBarrier(LocalLookups.Sources sources, LocalReplicas copies, LeaderReads owners, Executor executor) {
+    public ReadBarrier(ReadSources sources, LocalReplicas copies, LeaderReads owners, Executor executor) {
         this.sources = sources;
         this.copies = copies;
         this.owners = owners;
@@ -69,11 +69,11 @@ public final class ReadBarrier {
     /**
      * Those, and the catalogue, that are not as fresh as demanded; fails where one does not get there.
      *
-     * @param segments as in {@link Lookups#level}
+     * @param segments as in {@link ConsistencyWaiter#level}
      * @param before those that are level already
      */
     public CompletableFuture<Map<Integer, Long>> demanded(
-            Demand demand, Supplier<Set<Integer>> segments, Map<Integer, Long> before, long deadlineNanos) {
+            ReadConsistency demand, Supplier<Set<Integer>> segments, Map<Integer, Long> before, long deadlineNanos) {
         return new Demanded(demand, segments, before, deadlineNanos).all();
     }
 
@@ -117,7 +117,7 @@ public final class ReadBarrier {
 
     /** The catalogue may name another segment once this node has heard of it, which is looked at then. */
     private final class Demanded {
-        private final Demand demand;
+        private final ReadConsistency demand;
         private final Supplier<Set<Integer>> segments;
         private final long deadlineNanos;
         private final Map<Integer, Long> level;
@@ -125,7 +125,10 @@ public final class ReadBarrier {
         private boolean isWriteMissing;
 
         private Demanded(
-                Demand demand, Supplier<Set<Integer>> segments, Map<Integer, Long> before, long deadlineNanos) {
+                ReadConsistency demand,
+                Supplier<Set<Integer>> segments,
+                Map<Integer, Long> before,
+                long deadlineNanos) {
             this.level = new TreeMap<>(before);
             this.demand = demand;
             this.segments = segments;
@@ -161,7 +164,7 @@ public final class ReadBarrier {
         }
 
         private CompletableFuture<Map<Integer, Long>> await(Token token) {
-            long nanos = Math.min(LookupRun.TOKEN_WAIT_NANOS, deadlineNanos - System.nanoTime());
+            long nanos = Math.min(TOKEN_WAIT_NANOS, deadlineNanos - System.nanoTime());
             return sources.waiters()
                     .await(token, demand.owner() ? 0 : nanos)
                     .thenComposeAsync(

@@ -6,14 +6,11 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.RaftGroupView.GroupState;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.lookup.Lookups;
-import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.lookup.Lookups.Demand;
-import io.nexus.api.service.lookup.Lookups.Role;
-import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.crdt.Position;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.NodeStore;
 import java.time.Duration;
@@ -34,21 +31,25 @@ import java.util.stream.Stream;
  * @param level since when copies are known to have everything that their owners had, by this node's nanoTime
  */
 public record ReplicaFreshness(
-        NodeStore store, ClusterView cluster, RaftGroupView groups, Lookups lookups, Map<Integer, Long> level) {
+        NodeStore store,
+        ClusterView cluster,
+        RaftGroupView groups,
+        ConsistencyWaiter waiter,
+        Map<Integer, Long> level) {
     private static final int CATALOGUE = 0;
     /** Pools, ISPs and segments are made seldom, a few times in a cluster's life. */
     private static final long CATALOGUE_AGE_MILLIS = 3_000;
 
     /** As old as the heartbeats say. */
-    public ReplicaFreshness(NodeStore store, ClusterView cluster, RaftGroupView groups, Lookups lookups) {
-        this(store, cluster, groups, lookups, Map.of());
+    public ReplicaFreshness(NodeStore store, ClusterView cluster, RaftGroupView groups, ConsistencyWaiter waiter) {
+        this(store, cluster, groups, waiter, Map.of());
     }
 
     /**
      * The same copies once they are as fresh as a caller wants them.
      *
      * @param isKnown false: a pool or a group is named that this node does not know
-     * @param segments as in {@link Lookups#level}; not asked for where the copies will do as they are
+     * @param segments as in {@link ConsistencyWaiter#level}; not asked for where the copies will do as they are
      */
     public CompletableFuture<ReplicaFreshness> once(
             Requests.Freshness freshness, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
@@ -58,18 +59,18 @@ public record ReplicaFreshness(
     /** The same for what is in the catalogue alone: a write elsewhere is of no consequence there. */
     public CompletableFuture<ReplicaFreshness> catalogueOnce(Requests.Freshness freshness, long deadlineNanos) {
         return guarded(() -> {
-            Demand demand = RequestValidator.demand(freshness);
+            ReadConsistency demand = RequestValidator.demand(freshness);
             ConsistencyTokenValidator.requireSegment(demand.token(), cluster.plan());
             return once(demand.in(CATALOGUE), true, () -> Set.of(CATALOGUE), deadlineNanos);
         });
     }
 
     private CompletableFuture<ReplicaFreshness> once(
-            Demand demand, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
+            ReadConsistency demand, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
         return !demand.strict() && isKnown
                 ? CompletableFuture.completedFuture(this)
-                : lookups.level(demand, segments, deadlineNanos)
-                        .thenApply(since -> new ReplicaFreshness(store, cluster, groups, lookups, since));
+                : waiter.level(demand, segments, deadlineNanos)
+                        .thenApply(since -> new ReplicaFreshness(store, cluster, groups, waiter, since));
     }
 
     /** There may be something in the catalogue that this node has not heard of. */
@@ -96,8 +97,8 @@ public record ReplicaFreshness(
     }
 
     /** Of all segments, to be asked before anything is read: what is read is at least of then. */
-    public Map<Integer, AsOf> now() {
-        Map<Integer, AsOf> all = new TreeMap<>();
+    public Map<Integer, ReadPosition> now() {
+        Map<Integer, ReadPosition> all = new TreeMap<>();
         for (int segment = 0; segment < cluster.plan().groupCount(); segment++) {
             all.put(segment, of(segment));
         }
@@ -105,14 +106,15 @@ public record ReplicaFreshness(
     }
 
     /** Of one segment, before it is read; 0 is the catalogue. */
-    public AsOf of(int segment) {
+    public ReadPosition of(int segment) {
         GroupState group = groups.group(segment);
-        Role role = group.leaderReady() ? Role.OWNER : group.hosted() ? Role.MEMBER : Role.FOLLOWER;
+        ReplicaRole role =
+                group.leaderReady() ? ReplicaRole.OWNER : group.hosted() ? ReplicaRole.MEMBER : ReplicaRole.FOLLOWER;
         long staleness = stalenessMillis(segment);
         Position position = store.segment(segment).position();
         return position == null
-                ? new AsOf(segment, 0, 0, staleness, role)
-                : new AsOf(segment, position.incarnation(), position.seq(), staleness, role);
+                ? new ReadPosition(segment, 0, 0, staleness, role)
+                : new ReadPosition(segment, position.incarnation(), position.seq(), staleness, role);
     }
 
     /** An age that is not known stays so: the copy may have been found to be wrong since. */
@@ -123,14 +125,14 @@ public record ReplicaFreshness(
     }
 
     /** Those of the catalogue and of the pools' segments. */
-    public static List<AsOf> pick(Map<Integer, AsOf> all, Stream<PoolView> pools) {
-        Set<Integer> segments = pools.map(pool -> pool.entry().segment()).collect(Collectors.toSet());
+    public static List<ReadPosition> pick(Map<Integer, ReadPosition> all, Stream<PoolEntry> pools) {
+        Set<Integer> segments = pools.map(PoolEntry::segment).collect(Collectors.toSet());
         segments.add(CATALOGUE);
         return pick(all, segments);
     }
 
     /** Those of the segments that were read. */
-    public static List<AsOf> pick(Map<Integer, AsOf> all, Set<Integer> segments) {
+    public static List<ReadPosition> pick(Map<Integer, ReadPosition> all, Set<Integer> segments) {
         return all.values().stream()
                 .filter(row -> segments.contains(row.segment()))
                 .toList();

@@ -6,7 +6,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.replication.records.AwaitedWrites;
 import io.nexus.api.replication.records.RecordWrite;
 import io.nexus.api.replication.records.Records;
-import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.crdt.records.Conflict;
 import io.nexus.crdt.records.Dot;
 import io.nexus.crdt.records.Hlc;
@@ -85,7 +85,7 @@ public final class RecordService {
      * @param view null: no such record, see {@link #existing}
      * @param answeredBy node id
      */
-    public record Read(RecordKind kind, String id, @Nullable View view, AsOf asOf, String answeredBy) {
+    public record Read(RecordKind kind, String id, @Nullable View view, ReadPosition asOf, String answeredBy) {
         /** Throws {@link io.nexus.api.error.ProblemException} if there is none. */
         public View existing() {
             if (view == null) {
@@ -107,7 +107,7 @@ public final class RecordService {
      * @param more there are records after these
      * @param answeredBy node id
      */
-    public record Page(List<View> views, boolean more, AsOf asOf, String answeredBy) {}
+    public record Page(List<View> views, boolean more, ReadPosition asOf, String answeredBy) {}
 
     /** @param lostJson null if the write that lost was a deletion */
     public record Overwritten(
@@ -148,7 +148,7 @@ public final class RecordService {
             return write(deadlineNanos, new RecordWrite(key, before -> {
                         if (before == null && ifMatch.isEmpty()) {
                             records.freshness().requireComplete();
-                            throw missing(kind, id, AsOf.of(records)).exception();
+                            throw missing(kind, id, ReadPosition.of(records)).exception();
                         }
                         match(kind, id, before, ifMatch);
                         return null;
@@ -165,7 +165,7 @@ public final class RecordService {
     /** Fails with NODE_STARTING if it is not here, and may be on its way. */
     public CompletableFuture<Read> read(RecordKind kind, String id) {
         return reading(() -> {
-            AsOf asOf = AsOf.of(records);
+            ReadPosition asOf = ReadPosition.of(records);
             Revision found = records.get(kind.key(RecordValidator.id(id)));
             if (found == null) {
                 requireAll();
@@ -223,7 +223,7 @@ public final class RecordService {
             int max = RecordValidator.limit(limit);
             String from = after.isEmpty() ? "" : kind.key(after);
             requireAll();
-            AsOf asOf = AsOf.of(records);
+            ReadPosition asOf = ReadPosition.of(records);
             List<Revision> found = records.list(kind.key(prefix), from, max + 1);
             List<View> views = found.stream()
                     .limit(max)
@@ -319,7 +319,7 @@ public final class RecordService {
         }
     }
 
-    private static Problem missing(RecordKind kind, String id, AsOf asOf) {
+    private static Problem missing(RecordKind kind, String id, ReadPosition asOf) {
         long staleness = asOf.stalenessMillis();
         return Problem.of(
                 Reason.NO_SUCH_RECORD,

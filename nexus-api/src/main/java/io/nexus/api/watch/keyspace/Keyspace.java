@@ -3,7 +3,7 @@ package io.nexus.api.watch.keyspace;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,14 +48,14 @@ public final class Keyspace {
      * @param key in its canonical spelling
      * @param json null: no such key here
      */
-    public record Found(String key, @Nullable JsonNode json, List<AsOf> asOf, String answeredBy) {}
+    public record Found(String key, @Nullable JsonNode json, List<ReadPosition> asOf, String answeredBy) {}
 
     /**
      * Some of what lies below a path.
      *
      * @param next "": this was the last page
      */
-    public record Listing(List<Entry> entries, String next, List<AsOf> asOf, String answeredBy) {}
+    public record Listing(List<Entry> entries, String next, List<ReadPosition> asOf, String answeredBy) {}
 
     /** @param json null for directories and for values too long for a list */
     public record Entry(
@@ -109,9 +109,9 @@ public final class Keyspace {
 
     /** @param besides of what lies in no segment */
     private record Read(
-            Map<Integer, AsOf> segments, @Nullable AsOf besides) {
-        List<AsOf> of(Set<Integer> picked) {
-            List<AsOf> rows = new ArrayList<>(ReplicaFreshness.pick(segments, picked));
+            Map<Integer, ReadPosition> segments, @Nullable ReadPosition besides) {
+        List<ReadPosition> of(Set<Integer> picked) {
+            List<ReadPosition> rows = new ArrayList<>(ReplicaFreshness.pick(segments, picked));
             if (besides != null) {
                 rows.add(besides);
             }

@@ -3,7 +3,7 @@ package io.nexus.api.watch.keyspace;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.mapping.RecordJson;
 import io.nexus.api.replication.records.Records;
-import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.records.RecordStore;
@@ -56,8 +56,8 @@ public final class RecordSubtrees {
         }
 
         @Override
-        public AsOf asOf() {
-            return AsOf.of(records);
+        public ReadPosition asOf() {
+            return ReadPosition.of(records);
         }
 
         @Override
@@ -116,8 +116,8 @@ public final class RecordSubtrees {
         }
 
         @Override
-        public AsOf asOf() {
-            return AsOf.of(records);
+        public ReadPosition asOf() {
+            return ReadPosition.of(records);
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.nexus.api.watch.keyspace;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReadPosition;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public interface Subtree {
      * Position and age of what is read here and lies in no segment; null: everything does. To be asked before anything is
      * read.
      */
-    default @Nullable AsOf asOf() {
+    default @Nullable ReadPosition asOf() {
         return null;
     }
 

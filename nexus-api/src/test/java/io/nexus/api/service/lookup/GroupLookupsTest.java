@@ -7,12 +7,12 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.PoolGroupFinder;
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
@@ -55,7 +55,7 @@ final class GroupLookupsTest extends LookupFixture {
                 Problem.of(Reason.NO_SUCH_ALLOCATION, "it is gone by now").exception());
     }
 
-    private Answer find(String subscriber, Demand demand) {
+    private LookupResult find(String subscriber, ReadConsistency demand) {
         return join(lookups.bySubscriber(subscriber, "g", demand, soon()));
     }
 
@@ -67,7 +67,7 @@ final class GroupLookupsTest extends LookupFixture {
     void whatIsAtHand_isAnswered_withoutAskingForTheOtherPools() {
         c.copy(two.allocate(V6, "alice"));
         c.copy(one.allocate(V4, "alice"));
-        assertThat(find("alice", Demand.LOCAL).allocations())
+        assertThat(find("alice", ReadConsistency.LOCAL).allocations())
                 .extracting(Allocation::poolId)
                 .containsExactly("v4");
         assertThat(ownersAsked()).isZero();
@@ -77,12 +77,13 @@ final class GroupLookupsTest extends LookupFixture {
     void whatIsNotHere_isAskedOfTheOwners() {
         two.allocate(SECOND, "bob");
         c.copy(one.allocate(V4, "carol"));
-        assertThat(find("bob", Demand.LOCAL).allocations())
+        assertThat(find("bob", ReadConsistency.LOCAL).allocations())
                 .extracting(Allocation::poolId)
                 .containsExactly("second");
-        assertThat(find("nobody", Demand.LOCAL).allocations()).isEmpty();
+        assertThat(find("nobody", ReadConsistency.LOCAL).allocations()).isEmpty();
         int before = ownersAsked();
-        assertThat(find("carol", new Demand(null, 0, true)).allocations()).hasSize(1);
+        assertThat(find("carol", new ReadConsistency(null, 0, true)).allocations())
+                .hasSize(1);
         assertThat(ownersAsked()).isGreaterThan(before);
     }
 
@@ -95,11 +96,11 @@ final class GroupLookupsTest extends LookupFixture {
         return meta.enter(young.with(List.of("v4", "second")));
     }
 
-    private CompletableFuture<Answer> inYoung(String subscriber, Demand demand, long deadlineNanos) {
+    private CompletableFuture<LookupResult> inYoung(String subscriber, ReadConsistency demand, long deadlineNanos) {
         return lookups.bySubscriber(subscriber, "young", demand, deadlineNanos);
     }
 
-    private static List<String> poolsOf(CompletableFuture<Answer> answer) {
+    private static List<String> poolsOf(CompletableFuture<LookupResult> answer) {
         return join(answer).allocations().stream().map(Allocation::poolId).toList();
     }
 
@@ -107,8 +108,8 @@ final class GroupLookupsTest extends LookupFixture {
     void poolThatCameToTheGroup_isAskedToo_beforeItIsSaidThatThereIsNothing() {
         Step grown = grown();
         two.allocate(SECOND, "jane");
-        var jane = inYoung("jane", Demand.LOCAL, soon());
-        var nobody = inYoung("nobody", Demand.LOCAL, soon());
+        var jane = inYoung("jane", ReadConsistency.LOCAL, soon());
+        var nobody = inYoung("nobody", ReadConsistency.LOCAL, soon());
         c.copy(grown);
         assertThat(poolsOf(jane)).containsExactly("second");
         assertThat(poolsOf(nobody)).isEmpty();
@@ -118,7 +119,7 @@ final class GroupLookupsTest extends LookupFixture {
     void groupThatThisNodeHasNotHeardOf_isFound() {
         Step entered = meta.enter(new GroupEntry("young", "default", Family.IPV4, List.of("second"), 2, 2, 0));
         two.allocate(SECOND, "jane");
-        var jane = inYoung("jane", Demand.LOCAL, soon());
+        var jane = inYoung("jane", ReadConsistency.LOCAL, soon());
         c.copy(entered);
         assertThat(poolsOf(jane)).containsExactly("second");
     }
@@ -127,19 +128,20 @@ final class GroupLookupsTest extends LookupFixture {
     void withoutTheCataloguesWord_nothingIsNotSaid_exceptOfAPool() {
         grown();
         two.allocate(SECOND, "jane");
-        assertProblem(inYoung("jane", Demand.LOCAL, inHalfASecond()), Reason.STALE_READ);
+        assertProblem(inYoung("jane", ReadConsistency.LOCAL, inHalfASecond()), Reason.STALE_READ);
         lab.owners.remove(0);
-        assertProblem(inYoung("jane", Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
+        assertProblem(inYoung("jane", ReadConsistency.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
         assertProblem(
-                lookups.bySubscriber("jane", "unheard-of", Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
-        assertThat(poolsOf(lookups.bySubscriber("jane", "v4", Demand.LOCAL, soon())))
+                lookups.bySubscriber("jane", "unheard-of", ReadConsistency.LOCAL, inHalfASecond()),
+                Reason.OWNER_UNREACHABLE);
+        assertThat(poolsOf(lookups.bySubscriber("jane", "v4", ReadConsistency.LOCAL, soon())))
                 .isEmpty();
     }
 
     @Test
     void idOfNothing_hasNothing() {
         c.copy(one.allocate(V4, "jane"));
-        assertThat(poolsOf(lookups.bySubscriber("jane", "no-such", Demand.LOCAL, soon())))
+        assertThat(poolsOf(lookups.bySubscriber("jane", "no-such", ReadConsistency.LOCAL, soon())))
                 .isEmpty();
     }
 
@@ -148,7 +150,8 @@ final class GroupLookupsTest extends LookupFixture {
         Step grown = grown();
         c.copy(one.allocate(V4, "jane"));
         one.release(V4, "jane");
-        Demand written = new Demand(two.allocate(SECOND, "jane").after().token(), 0, false);
+        ReadConsistency written =
+                new ReadConsistency(two.allocate(SECOND, "jane").after().token(), 0, false);
         assertProblem(inYoung("jane", written, inHalfASecond()), Reason.STALE_READ);
         var jane = inYoung("jane", written, soon());
         c.copy(grown);
@@ -186,6 +189,7 @@ final class GroupLookupsTest extends LookupFixture {
     void whatWasFound_isTheOwnersAnswer_alsoWithoutTheCataloguesWord() {
         one.allocate(V4, "jane");
         lab.owners.remove(0);
-        assertThat(find("jane", new Demand(null, 0, true)).allocations()).hasSize(1);
+        assertThat(find("jane", new ReadConsistency(null, 0, true)).allocations())
+                .hasSize(1);
     }
 }

@@ -3,11 +3,13 @@ package io.nexus.api.service.lookup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.HistoryQuery;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.Demand;
 import io.nexus.api.service.lookup.Lookups.Explanation;
-import io.nexus.api.service.lookup.Lookups.Role;
+import io.nexus.api.service.read.LookupResult;
+import io.nexus.api.service.read.ReadPosition;
+import io.nexus.api.service.read.ReplicaRole;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.PoolEntry;
@@ -20,18 +22,20 @@ import org.junit.jupiter.api.Test;
 
 /** When and how the owners are asked. */
 class LocalLookupsOwnersTest extends LookupFixture {
-    private static final Demand OWNERS_WORD = new Demand(null, 0, true);
+    private static final ReadConsistency OWNERS_WORD = new ReadConsistency(null, 0, true);
 
     @Test
     void notFound_isSaidOnlyByTheOwners() {
         a.asked = 0;
         b.asked = 0;
-        assertThat(bySubscriber(c, "nobody", null, Demand.LOCAL).allocations()).isEmpty();
+        assertThat(bySubscriber(c, "nobody", null, ReadConsistency.LOCAL).allocations())
+                .isEmpty();
         assertThat(a.asked).isEqualTo(1);
         assertThat(b.asked).isEqualTo(1);
-        assertThat(bySubscriber(c, "nobody", "v4", Demand.LOCAL).asOf())
-                .extracting(Lookups.AsOf::segment, Lookups.AsOf::role)
-                .containsExactly(org.assertj.core.api.Assertions.tuple(1, Role.FOLLOWER)); // level with its owner
+        assertThat(bySubscriber(c, "nobody", "v4", ReadConsistency.LOCAL).asOf())
+                .extracting(ReadPosition::segment, ReadPosition::role)
+                .containsExactly(
+                        org.assertj.core.api.Assertions.tuple(1, ReplicaRole.FOLLOWER)); // level with its owner
         assertThat(a.asked).isEqualTo(2);
         assertThat(b.asked).isEqualTo(1);
     }
@@ -39,8 +43,9 @@ class LocalLookupsOwnersTest extends LookupFixture {
     @Test
     void copyThatIsBehind_getsTheAllocationFromTheOwner() {
         one.allocate(V4, "alice"); // c has not heard of it
-        assertThat(bySubscriber(c, "alice", null, Demand.LOCAL).allocations()).hasSize(1);
-        assertThat(byAddress(c, one.given().prefix(), Demand.LOCAL).allocations())
+        assertThat(bySubscriber(c, "alice", null, ReadConsistency.LOCAL).allocations())
+                .hasSize(1);
+        assertThat(byAddress(c, one.given().prefix(), ReadConsistency.LOCAL).allocations())
                 .hasSize(1);
     }
 
@@ -51,17 +56,21 @@ class LocalLookupsOwnersTest extends LookupFixture {
         meta.enter(late);
         c.copy(one.open(late));
         c.copy(one.allocate(late, "carol"));
-        assertThat(bySubscriber(c, "carol", null, Demand.LOCAL).allocations()).hasSize(1);
-        assertThat(byAddress(c, one.given().prefix(), Demand.LOCAL).allocations())
+        assertThat(bySubscriber(c, "carol", null, ReadConsistency.LOCAL).allocations())
+                .hasSize(1);
+        assertThat(byAddress(c, one.given().prefix(), ReadConsistency.LOCAL).allocations())
                 .hasSize(1);
     }
 
     @Test
     void ownerItself_provesItsLeadership_beforeItSaysNotFound() {
-        assertThat(bySubscriber(a, "nobody", "v4", Demand.LOCAL).allocations()).isEmpty();
+        assertThat(bySubscriber(a, "nobody", "v4", ReadConsistency.LOCAL).allocations())
+                .isEmpty();
         assertThat(a.asked).isEqualTo(1);
         lab.cannotProve.add("a");
-        assertProblem(a.lookups.bySubscriber("nobody", "v4", Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
+        assertProblem(
+                a.lookups.bySubscriber("nobody", "v4", ReadConsistency.LOCAL, inHalfASecond()),
+                Reason.OWNER_UNREACHABLE);
     }
 
     /** What other copies held is about to come back. */
@@ -69,22 +78,33 @@ class LocalLookupsOwnersTest extends LookupFixture {
     void notFound_isNotSaidOfASegmentThatWasRebuilt_untilItIsSettled() {
         one.allocate(V4, "alice");
         one.rebuild();
-        assertThat(bySubscriber(c, "alice", "v4", Demand.LOCAL).allocations()).hasSize(1);
-        assertProblem(a.lookups.bySubscriber("nobody", "v4", Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
-        assertProblem(c.lookups.bySubscriber("nobody", null, Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
+        assertThat(bySubscriber(c, "alice", "v4", ReadConsistency.LOCAL).allocations())
+                .hasSize(1);
+        assertProblem(
+                a.lookups.bySubscriber("nobody", "v4", ReadConsistency.LOCAL, inHalfASecond()),
+                Reason.OWNER_UNREACHABLE);
+        assertProblem(
+                c.lookups.bySubscriber("nobody", null, ReadConsistency.LOCAL, inHalfASecond()),
+                Reason.OWNER_UNREACHABLE);
         one.settle();
-        assertThat(bySubscriber(c, "nobody", null, Demand.LOCAL).allocations()).isEmpty();
+        assertThat(bySubscriber(c, "nobody", null, ReadConsistency.LOCAL).allocations())
+                .isEmpty();
     }
 
     @Test
     void notFound_withAnOwnerThatCannotBeAsked_saysSo() {
         a.kill();
-        assertProblem(c.lookups.bySubscriber("nobody", "v4", Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE)
+        assertProblem(
+                        c.lookups.bySubscriber("nobody", "v4", ReadConsistency.LOCAL, inHalfASecond()),
+                        Reason.OWNER_UNREACHABLE)
                 .satisfies(e -> assertThat(((ProblemException) e).problem().retryAfter())
                         .isNotNull());
         lab.owners.remove(1);
-        assertProblem(c.lookups.bySubscriber("nobody", null, Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
-        assertThat(bySubscriber(c, "nobody", "v6", Demand.LOCAL).allocations()).isEmpty();
+        assertProblem(
+                c.lookups.bySubscriber("nobody", null, ReadConsistency.LOCAL, inHalfASecond()),
+                Reason.OWNER_UNREACHABLE);
+        assertThat(bySubscriber(c, "nobody", "v6", ReadConsistency.LOCAL).allocations())
+                .isEmpty();
     }
 
     @Test
@@ -100,7 +120,7 @@ class LocalLookupsOwnersTest extends LookupFixture {
         b.copy(one.allocate(V4, "alice"));
         lab.owners.put(1, "b");
         c.believes.put(1, "a");
-        Answer answer = bySubscriber(c, "alice", "v4", OWNERS_WORD);
+        LookupResult answer = bySubscriber(c, "alice", "v4", OWNERS_WORD);
         assertThat(answer.allocations()).hasSize(1);
         assertThat(b.asked).isEqualTo(1);
     }
@@ -109,9 +129,9 @@ class LocalLookupsOwnersTest extends LookupFixture {
     void ownerThatDied_isWaitedForUntilAnotherLeads() {
         b.copy(one.allocate(V4, "alice"));
         a.kill();
-        CompletableFuture<Answer> answer = c.lookups.bySubscriber("alice", "v4", OWNERS_WORD, soon());
+        CompletableFuture<LookupResult> answer = c.lookups.bySubscriber("alice", "v4", OWNERS_WORD, soon());
         lab.owners.put(1, "b");
-        Answer got = join(answer);
+        LookupResult got = join(answer);
         assertThat(got.allocations()).hasSize(1);
         assertThat(b.asked).isEqualTo(1);
     }
@@ -120,7 +140,7 @@ class LocalLookupsOwnersTest extends LookupFixture {
     void segmentWithoutOwner_isWaitedFor_andTheOthersAreAskedOnce() {
         one.allocate(V4, "alice");
         lab.owners.remove(1);
-        CompletableFuture<Answer> answer = c.lookups.bySubscriber("alice", null, OWNERS_WORD, soon());
+        CompletableFuture<LookupResult> answer = c.lookups.bySubscriber("alice", null, OWNERS_WORD, soon());
         lab.cannotProve.add("a");
         lab.owners.put(1, "a");
         Awaitility.await("a is asked in vain").until(() -> a.asked > 0);
@@ -133,7 +153,7 @@ class LocalLookupsOwnersTest extends LookupFixture {
     @Test
     void nodeThatTakesUsForAnotherCluster_isNotAskedAgain() {
         c.cluster = "0b0c5a4e-98a4-4b35-9b3b-0000000000ff";
-        assertProblem(c.lookups.bySubscriber("nobody", "v4", Demand.LOCAL, soon()), Reason.OWNER_UNREACHABLE)
+        assertProblem(c.lookups.bySubscriber("nobody", "v4", ReadConsistency.LOCAL, soon()), Reason.OWNER_UNREACHABLE)
                 .hasMessageContaining("FAILED_PRECONDITION");
         assertThat(a.asked).isZero();
     }
@@ -143,9 +163,9 @@ class LocalLookupsOwnersTest extends LookupFixture {
         c.copy(one.allocate(V4, "alice"));
         one.release(V4, "alice");
         c.suspect.add(1);
-        Answer answer = bySubscriber(c, "alice", "v4", Demand.LOCAL);
+        LookupResult answer = bySubscriber(c, "alice", "v4", ReadConsistency.LOCAL);
         assertThat(answer.allocations()).isEmpty();
-        assertThat(answer.asOf()).extracting(Lookups.AsOf::role).containsExactly(Role.OWNER);
+        assertThat(answer.asOf()).extracting(ReadPosition::role).containsExactly(ReplicaRole.OWNER);
     }
 
     @Test
@@ -157,7 +177,8 @@ class LocalLookupsOwnersTest extends LookupFixture {
                 c.copy(allocated);
             }
         };
-        assertThat(bySubscriber(c, "alice", "v4", Demand.LOCAL).allocations()).isEmpty();
+        assertThat(bySubscriber(c, "alice", "v4", ReadConsistency.LOCAL).allocations())
+                .isEmpty();
     }
 
     /** Time that others' questions take is not his to give. */
@@ -166,7 +187,7 @@ class LocalLookupsOwnersTest extends LookupFixture {
         one.allocate(V4, "alice");
         a.asked = 0;
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(290);
-        Answer answer = join(c.lookups.bySubscriber("alice", "v4", Demand.LOCAL, deadline));
+        LookupResult answer = join(c.lookups.bySubscriber("alice", "v4", ReadConsistency.LOCAL, deadline));
         assertThat(answer.allocations()).hasSize(1);
         assertThat(a.asked).isEqualTo(1);
     }
@@ -176,12 +197,14 @@ class LocalLookupsOwnersTest extends LookupFixture {
         c.copy(one.allocate(V4, "alice"));
         c.suspect.add(1);
         a.kill();
-        Answer answer = bySubscriber(c, "alice", "v4", Demand.LOCAL);
+        LookupResult answer = bySubscriber(c, "alice", "v4", ReadConsistency.LOCAL);
         assertThat(answer.allocations()).hasSize(1);
-        assertThat(answer.asOf()).extracting(Lookups.AsOf::stalenessMillis).containsExactly(-1L);
-        Demand fresh = new Demand(null, 100, false);
+        assertThat(answer.asOf()).extracting(ReadPosition::stalenessMillis).containsExactly(-1L);
+        ReadConsistency fresh = new ReadConsistency(null, 100, false);
         assertProblem(c.lookups.bySubscriber("alice", "v4", fresh, inHalfASecond()), Reason.STALE_READ);
-        assertProblem(c.lookups.bySubscriber("nobody", "v4", Demand.LOCAL, inHalfASecond()), Reason.OWNER_UNREACHABLE);
+        assertProblem(
+                c.lookups.bySubscriber("nobody", "v4", ReadConsistency.LOCAL, inHalfASecond()),
+                Reason.OWNER_UNREACHABLE);
     }
 
     /** Each copy's age is an hour, where no owner says that it is level. */
@@ -196,7 +219,7 @@ class LocalLookupsOwnersTest extends LookupFixture {
                 .join();
         assertThat(explanation.asOf())
                 .filteredOn(part -> part.stalenessMillis() < lab.stalenessMillis)
-                .extracting(Lookups.AsOf::segment)
+                .extracting(ReadPosition::segment)
                 .containsExactly(2);
     }
 
@@ -209,14 +232,14 @@ class LocalLookupsOwnersTest extends LookupFixture {
                         .orTimeout(60, TimeUnit.SECONDS)
                         .join()
                         .asOf())
-                .extracting(Lookups.AsOf::segment)
+                .extracting(ReadPosition::segment)
                 .containsExactly(0);
         assertThat(c.lookups
-                        .past(new Lookups.PastQuestion("default", nowhere, 0, 1), Demand.LOCAL, soon())
+                        .past(new HistoryQuery("default", nowhere, 0, 1), ReadConsistency.LOCAL, soon())
                         .orTimeout(60, TimeUnit.SECONDS)
                         .join()
                         .asOf())
-                .extracting(Lookups.AsOf::segment)
+                .extracting(ReadPosition::segment)
                 .containsExactly(0);
     }
 
@@ -225,8 +248,8 @@ class LocalLookupsOwnersTest extends LookupFixture {
         c.copy(one.allocate(V4, "alice"));
         one.release(V4, "alice");
         two.allocate(V6, "alice");
-        Answer answer = bySubscriber(c, "alice", null, OWNERS_WORD);
+        LookupResult answer = bySubscriber(c, "alice", null, OWNERS_WORD);
         assertThat(answer.allocations()).extracting(Allocation::poolId).containsExactly("v6");
-        assertThat(answer.asOf()).extracting(Lookups.AsOf::role).containsOnly(Role.OWNER);
+        assertThat(answer.asOf()).extracting(ReadPosition::role).containsOnly(ReplicaRole.OWNER);
     }
 }

@@ -2,10 +2,10 @@ package io.nexus.api.service.lookup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.Demand;
-import io.nexus.api.service.lookup.Lookups.Role;
+import io.nexus.api.service.read.LookupResult;
+import io.nexus.api.service.read.ReplicaRole;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
@@ -21,7 +21,7 @@ class LocalLookupsTest extends LookupFixture {
         Step step = one.allocate(V4, "alice");
         c.copy(step);
         lab.owners.clear();
-        Answer answer = bySubscriber(c, "alice", null, Demand.LOCAL);
+        LookupResult answer = bySubscriber(c, "alice", null, ReadConsistency.LOCAL);
         assertThat(answer.allocations()).hasSize(1);
         Allocation found = answer.allocations().get(0);
         assertThat(found.prefix()).isEqualTo(one.given().prefix());
@@ -31,7 +31,7 @@ class LocalLookupsTest extends LookupFixture {
             assertThat(asOf.segment()).isEqualTo(1);
             assertThat(asOf.seq()).isEqualTo(step.seq());
             assertThat(asOf.stalenessMillis()).isBetween(5L, 60_000L);
-            assertThat(asOf.role()).isEqualTo(Role.FOLLOWER);
+            assertThat(asOf.role()).isEqualTo(ReplicaRole.FOLLOWER);
         });
     }
 
@@ -43,7 +43,7 @@ class LocalLookupsTest extends LookupFixture {
         c.copy(two.allocate(second, "alice"));
         c.copy(one.allocate(V4, "alice"));
         c.copy(one.allocate(V4, "bob"));
-        Answer answer = bySubscriber(c, "alice", null, Demand.LOCAL);
+        LookupResult answer = bySubscriber(c, "alice", null, ReadConsistency.LOCAL);
         assertThat(answer.allocations())
                 .extracting(Allocation::poolId)
                 .hasSize(3)
@@ -52,7 +52,7 @@ class LocalLookupsTest extends LookupFixture {
         assertThat(answer.allocations())
                 .filteredOn(x -> !x.poolId().equals("v6"))
                 .isSortedAccordingTo((x, y) -> Long.compare(y.allocatedAtMillis(), x.allocatedAtMillis()));
-        assertThat(bySubscriber(c, "alice", "v4b", Demand.LOCAL).allocations())
+        assertThat(bySubscriber(c, "alice", "v4b", ReadConsistency.LOCAL).allocations())
                 .extracting(Allocation::poolId)
                 .containsExactly("v4b");
     }
@@ -64,7 +64,7 @@ class LocalLookupsTest extends LookupFixture {
         assertThat(given.prefix().length()).isEqualTo(56);
         var inside = io.nexus.statemachine.model.Prefix.masked(
                 given.prefix().family(), given.prefix().hi(), 0x1234, 128);
-        assertThat(byAddress(c, inside, Demand.LOCAL).allocations())
+        assertThat(byAddress(c, inside, ReadConsistency.LOCAL).allocations())
                 .extracting(x -> x.owner().subscriber())
                 .containsExactly("alice");
     }
@@ -74,10 +74,13 @@ class LocalLookupsTest extends LookupFixture {
         c.copy(one.allocate(V4, "alice"));
         Allocation had = one.given();
         c.copy(one.move(V4, "alice", "bng-1"));
-        assertThat(bySubscriber(c, "alice", null, Demand.LOCAL).allocations()).hasSize(1);
+        assertThat(bySubscriber(c, "alice", null, ReadConsistency.LOCAL).allocations())
+                .hasSize(1);
         c.copy(one.beginRelease(V4, "bng-1"));
-        assertThat(bySubscriber(c, "alice", null, Demand.LOCAL).allocations()).isEmpty();
-        assertThat(byAddress(c, had.prefix(), Demand.LOCAL).allocations()).isEmpty();
+        assertThat(bySubscriber(c, "alice", null, ReadConsistency.LOCAL).allocations())
+                .isEmpty();
+        assertThat(byAddress(c, had.prefix(), ReadConsistency.LOCAL).allocations())
+                .isEmpty();
     }
 
     @Test
@@ -89,7 +92,7 @@ class LocalLookupsTest extends LookupFixture {
             for (int i = 0; i < 4_096; i++) {
                 c.threads.execute(() -> {});
             }
-            assertProblem(c.lookups.bySubscriber("alice", null, Demand.LOCAL, soon()), Reason.OVERLOADED);
+            assertProblem(c.lookups.bySubscriber("alice", null, ReadConsistency.LOCAL, soon()), Reason.OVERLOADED);
         } finally {
             release.countDown();
         }
@@ -103,7 +106,7 @@ class LocalLookupsTest extends LookupFixture {
         two.open(successor);
         two.allocate(successor, "alice");
         // c knows nothing of all that: the address is V4's there.
-        assertThat(byAddress(c, two.given().prefix(), Demand.LOCAL).allocations())
+        assertThat(byAddress(c, two.given().prefix(), ReadConsistency.LOCAL).allocations())
                 .extracting(Allocation::poolId)
                 .containsExactly("successor");
     }
@@ -111,10 +114,10 @@ class LocalLookupsTest extends LookupFixture {
     @Test
     void token_isWaitedFor() {
         Step step = one.allocate(V4, "alice");
-        CompletableFuture<Answer> answer =
-                c.lookups.bySubscriber("alice", "v4", new Demand(token(step), 0, false), soon());
+        CompletableFuture<LookupResult> answer =
+                c.lookups.bySubscriber("alice", "v4", new ReadConsistency(token(step), 0, false), soon());
         c.copy(step);
-        Answer got = join(answer);
+        LookupResult got = join(answer);
         assertThat(got.allocations()).hasSize(1);
         assertThat(got.asOf().get(0).seq()).isGreaterThanOrEqualTo(step.seq());
     }
@@ -123,11 +126,12 @@ class LocalLookupsTest extends LookupFixture {
     void token_thatDoesNotCome_makesTheOwnerAnswer() {
         c.copy(one.allocate(V4, "alice"));
         Step released = one.release(V4, "alice"); // never reaches c
-        Demand demand = new Demand(token(released), 0, false);
-        assertThat(bySubscriber(c, "alice", "v4", Demand.LOCAL).allocations()).hasSize(1);
-        Answer answer = bySubscriber(c, "alice", "v4", demand);
+        ReadConsistency demand = new ReadConsistency(token(released), 0, false);
+        assertThat(bySubscriber(c, "alice", "v4", ReadConsistency.LOCAL).allocations())
+                .hasSize(1);
+        LookupResult answer = bySubscriber(c, "alice", "v4", demand);
         assertThat(answer.allocations()).isEmpty();
-        assertThat(answer.asOf().get(0).role()).isEqualTo(Role.OWNER);
+        assertThat(answer.asOf().get(0).role()).isEqualTo(ReplicaRole.OWNER);
         a.kill();
         assertProblem(c.lookups.bySubscriber("alice", "v4", demand, inHalfASecond()), Reason.STALE_READ);
     }
@@ -135,7 +139,7 @@ class LocalLookupsTest extends LookupFixture {
     @Test
     void token_ofAnotherSegment_doesNotMatter() {
         c.copy(one.allocate(V4, "alice"));
-        Demand demand = new Demand(new Token(2, 1, 99), 0, false);
+        ReadConsistency demand = new ReadConsistency(new Token(2, 1, 99), 0, false);
         assertThat(bySubscriber(c, "alice", "v4", demand).allocations()).hasSize(1);
     }
 
@@ -144,19 +148,23 @@ class LocalLookupsTest extends LookupFixture {
         c.copy(one.allocate(V4, "alice"));
         one.release(V4, "alice");
         lab.stalenessMillis = 50;
-        assertThat(bySubscriber(c, "alice", "v4", new Demand(null, 100, false)).allocations())
+        assertThat(bySubscriber(c, "alice", "v4", new ReadConsistency(null, 100, false))
+                        .allocations())
                 .hasSize(1);
         lab.stalenessMillis = 101;
-        assertThat(bySubscriber(c, "alice", "v4", new Demand(null, 100, false)).allocations())
+        assertThat(bySubscriber(c, "alice", "v4", new ReadConsistency(null, 100, false))
+                        .allocations())
                 .isEmpty();
         lab.stalenessMillis = -1;
-        assertThat(bySubscriber(c, "alice", "v4", new Demand(null, 100, false)).allocations())
+        assertThat(bySubscriber(c, "alice", "v4", new ReadConsistency(null, 100, false))
+                        .allocations())
                 .isEmpty();
         a.kill();
         assertProblem(
-                c.lookups.bySubscriber("alice", "v4", new Demand(null, 100, false), inHalfASecond()),
+                c.lookups.bySubscriber("alice", "v4", new ReadConsistency(null, 100, false), inHalfASecond()),
                 Reason.STALE_READ);
-        assertThat(bySubscriber(c, "alice", "v4", Demand.LOCAL).allocations()).hasSize(1);
+        assertThat(bySubscriber(c, "alice", "v4", ReadConsistency.LOCAL).allocations())
+                .hasSize(1);
     }
 
     private static void await(CountDownLatch latch) {

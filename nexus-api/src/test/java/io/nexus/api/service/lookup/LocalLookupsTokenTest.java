@@ -2,10 +2,11 @@ package io.nexus.api.service.lookup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.Demand;
-import io.nexus.api.service.lookup.Lookups.Role;
+import io.nexus.api.service.read.LookupResult;
+import io.nexus.api.service.read.ReadPosition;
+import io.nexus.api.service.read.ReplicaRole;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
@@ -36,9 +37,9 @@ class LocalLookupsTokenTest extends LookupFixture {
         c.copy(kept);
         rebuild(c, kept.seq());
         lab.owners.clear();
-        Answer answer = bySubscriber(c, "alice", "v4", least(kept.after().token()));
+        LookupResult answer = bySubscriber(c, "alice", "v4", least(kept.after().token()));
         assertThat(answer.allocations()).hasSize(1);
-        assertThat(answer.asOf()).extracting(Lookups.AsOf::incarnation).containsExactly(2);
+        assertThat(answer.asOf()).extracting(ReadPosition::incarnation).containsExactly(2);
     }
 
     @Test
@@ -58,7 +59,7 @@ class LocalLookupsTokenTest extends LookupFixture {
     @Test
     void token_ofANewerIncarnationThanTheOwners_isNotYetThere() {
         c.copy(one.allocate(V4, "alice"));
-        Demand newer = least(new Token(1, 2, 1));
+        ReadConsistency newer = least(new Token(1, 2, 1));
         assertProblem(c.lookups.bySubscriber("alice", "v4", newer, soon()), Reason.STALE_READ)
                 .hasMessageContaining("incarnation 2");
     }
@@ -70,7 +71,7 @@ class LocalLookupsTokenTest extends LookupFixture {
                         c.lookups.bySubscriber("alice", null, least(new Token(beyond, 1, 1)), soon()),
                         Reason.INVALID_FIELD)
                 .hasMessageContaining("segment " + beyond + " of 2");
-        Demand unheardOf = least(new Token(LookupLab.SEGMENTS + 1, 1, 1));
+        ReadConsistency unheardOf = least(new Token(LookupLab.SEGMENTS + 1, 1, 1));
         assertProblem(c.lookups.bySubscriber("alice", null, unheardOf, soon()), Reason.STALE_READ)
                 .hasMessageContaining("not heard of segment 3 yet");
     }
@@ -81,15 +82,15 @@ class LocalLookupsTokenTest extends LookupFixture {
         c.copy(alice);
         two.allocate(V6, "alice"); // c has not heard of it
         lab.stalenessMillis = 500;
-        Demand tokenOnly = least(alice.after().token());
+        ReadConsistency tokenOnly = least(alice.after().token());
         assertThat(bySubscriber(c, "alice", null, tokenOnly).allocations()).hasSize(1);
-        Demand both = new Demand(alice.after().token(), 100, false);
-        Answer answer = bySubscriber(c, "alice", null, both);
+        ReadConsistency both = new ReadConsistency(alice.after().token(), 100, false);
+        LookupResult answer = bySubscriber(c, "alice", null, both);
         assertThat(answer.allocations()).hasSize(2);
-        assertThat(answer.asOf()).extracting(Lookups.AsOf::role).containsOnly(Role.OWNER);
-        Demand never = new Demand(new Token(1, 1, 999), 10_000, false);
+        assertThat(answer.asOf()).extracting(ReadPosition::role).containsOnly(ReplicaRole.OWNER);
+        ReadConsistency never = new ReadConsistency(new Token(1, 1, 999), 10_000, false);
         assertProblem(c.lookups.bySubscriber("alice", null, never, soon()), Reason.INVALID_FIELD);
-        Demand owner = new Demand(alice.after().token(), 100, true);
+        ReadConsistency owner = new ReadConsistency(alice.after().token(), 100, true);
         assertThat(bySubscriber(c, "alice", null, owner).allocations()).hasSize(2);
     }
 
@@ -101,13 +102,14 @@ class LocalLookupsTokenTest extends LookupFixture {
         two.open(successor);
         two.allocate(successor, "alice");
         // c takes the pool for one of segment 1, whose owner has nothing and does not have the pool either.
-        assertThat(bySubscriber(c, "alice", "v4", Demand.LOCAL).allocations()).hasSize(1);
-        assertThat(bySubscriber(c, "bob", "v4", Demand.LOCAL).asOf())
-                .extracting(Lookups.AsOf::segment)
+        assertThat(bySubscriber(c, "alice", "v4", ReadConsistency.LOCAL).allocations())
+                .hasSize(1);
+        assertThat(bySubscriber(c, "bob", "v4", ReadConsistency.LOCAL).asOf())
+                .extracting(ReadPosition::segment)
                 .containsExactly(1, 2);
     }
 
-    private static Demand least(Token token) {
-        return new Demand(token, 0, false);
+    private static ReadConsistency least(Token token) {
+        return new ReadConsistency(token, 0, false);
     }
 }

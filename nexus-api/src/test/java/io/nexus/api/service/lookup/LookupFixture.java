@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
@@ -68,11 +68,12 @@ public abstract class LookupFixture {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     }
 
-    static Answer bySubscriber(LookupLab.Node node, String subscriber, String pool, Demand demand) {
+    static LookupResult bySubscriber(LookupLab.Node node, String subscriber, String pool, ReadConsistency demand) {
         return join(node.lookups.bySubscriber(subscriber, pool, demand, soon()));
     }
 
-    static Answer byAddress(LookupLab.Node node, io.nexus.statemachine.model.Prefix address, Demand demand) {
+    static LookupResult byAddress(
+            LookupLab.Node node, io.nexus.statemachine.model.Prefix address, ReadConsistency demand) {
         return join(node.lookups.byAddress("default", address, demand, soon()));
     }
 

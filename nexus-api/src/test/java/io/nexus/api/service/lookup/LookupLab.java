@@ -13,6 +13,7 @@ import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.read.LeaderReadEndpoint;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.PositionWaiters;
+import io.nexus.api.service.read.ReadSources;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
@@ -80,7 +81,7 @@ public final class LookupLab {
         Node(String id) {
             this.id = id;
             lookups = new LocalLookups(
-                    new LocalLookups.Sources(
+                    new ReadSources(
                             store,
                             directory,
                             waiters,

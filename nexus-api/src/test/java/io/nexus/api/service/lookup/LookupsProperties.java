@@ -3,9 +3,9 @@ package io.nexus.api.service.lookup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.error.ProblemException;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
@@ -91,13 +91,13 @@ class LookupsProperties extends LookupFixture {
         lab.stalenessMillis = level ? 5 : 2 * BOUND_MILLIS;
         Token token = random.nextInt(3) == 0 ? lastWrites.get(key(pool, subscriber)) : null;
         long bound = random.nextInt(3) == 0 ? BOUND_MILLIS : 0;
-        Demand demand = new Demand(token, bound, random.nextInt(5) == 0);
+        ReadConsistency demand = new ReadConsistency(token, bound, random.nextInt(5) == 0);
         boolean one = random.nextBoolean();
         String what = "seed " + seed + ", " + subscriber + ", " + demand + ", "
                 + (one ? pool.spec().id() : "any pool");
         try {
             long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lab.cannotProve.isEmpty() ? 20_000 : 250);
-            Answer answer =
+            LookupResult answer =
                     join(c.lookups.bySubscriber(subscriber, one ? pool.spec().id() : null, demand, deadline));
             check(what, one ? List.of(pool) : List.of(V4, V6), pool, subscriber, demand, answer);
             answered++;
@@ -112,7 +112,12 @@ class LookupsProperties extends LookupFixture {
     }
 
     private void check(
-            String what, List<PoolEntry> pools, PoolEntry pool, String subscriber, Demand demand, Answer answer) {
+            String what,
+            List<PoolEntry> pools,
+            PoolEntry pool,
+            String subscriber,
+            ReadConsistency demand,
+            LookupResult answer) {
         List<String> found =
                 answer.allocations().stream().map(Allocation::poolId).toList();
         for (PoolEntry each : pools) {

@@ -3,10 +3,10 @@ package io.nexus.api.service.lookup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.service.HistoryQuery;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
-import io.nexus.api.service.lookup.Lookups.Demand;
-import io.nexus.api.service.lookup.Lookups.PastAnswer;
-import io.nexus.api.service.lookup.Lookups.PastQuestion;
+import io.nexus.api.service.history.HistoryResult;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.PoolEntry;
@@ -36,7 +36,7 @@ final class PastLookupsTest extends LookupFixture {
         Step released = one.release(V4, "alice");
         Step taken = one.allocate(V4, "bob");
         address = one.given().prefix();
-        CompletableFuture<PastAnswer> answer = ask(taken.after().clockMillis(), Long.MAX_VALUE, soon());
+        CompletableFuture<HistoryResult> answer = ask(taken.after().clockMillis(), Long.MAX_VALUE, soon());
         c.copy(released);
         c.copy(taken);
         assertThat(told(answer).tenures())
@@ -63,7 +63,7 @@ final class PastLookupsTest extends LookupFixture {
     void whoIsKnown_isToldWithTheCopysAge_whenTheOwnerIsOutOfReach() {
         lab.owners.clear();
         lab.stalenessMillis = TimeUnit.HOURS.toMillis(1);
-        PastAnswer answer = told(ask(firstMillis, Long.MAX_VALUE, inHalfASecond()));
+        HistoryResult answer = told(ask(firstMillis, Long.MAX_VALUE, inHalfASecond()));
         assertThat(answer.tenures())
                 .extracting(tenure -> tenure.owner().subscriber())
                 .containsExactly("alice");
@@ -74,7 +74,7 @@ final class PastLookupsTest extends LookupFixture {
 
     @Test
     void whoDemandsTheOwnersWord_isNotToldWhatACopyHas() {
-        Demand owners = new Demand(null, 0, true);
+        ReadConsistency owners = new ReadConsistency(null, 0, true);
         assertThat(told(ask(firstMillis, Long.MAX_VALUE, owners, soon())).tenures())
                 .hasSize(1);
         lab.owners.remove(1);
@@ -86,10 +86,10 @@ final class PastLookupsTest extends LookupFixture {
         Step bob = one.allocate(V4, "bob");
         c.copy(bob);
         c.suspect.add(1);
-        Demand written = new Demand(bob.after().token(), 0, false);
-        Demand young = new Demand(null, TimeUnit.HOURS.toMillis(1), false);
-        Demand owners = new Demand(null, 0, true);
-        for (Demand demand : List.of(written, young, owners)) {
+        ReadConsistency written = new ReadConsistency(bob.after().token(), 0, false);
+        ReadConsistency young = new ReadConsistency(null, TimeUnit.HOURS.toMillis(1), false);
+        ReadConsistency owners = new ReadConsistency(null, 0, true);
+        for (ReadConsistency demand : List.of(written, young, owners)) {
             assertProblem(ask(firstMillis, Long.MAX_VALUE, demand, soon()), Reason.STALE_READ);
         }
         assertThat(told(ask(firstMillis, Long.MAX_VALUE, soon())).tenures()).hasSize(1);
@@ -97,7 +97,7 @@ final class PastLookupsTest extends LookupFixture {
 
     @Test
     void writeThatWasNeverMade_isRefused_alsoByACopyThatIsLevel() {
-        Demand never = new Demand(new Token(1, 1, 999), 0, false);
+        ReadConsistency never = new ReadConsistency(new Token(1, 1, 999), 0, false);
         assertProblem(ask(firstMillis, Long.MAX_VALUE, never, soon()), Reason.INVALID_FIELD);
     }
 
@@ -110,11 +110,11 @@ final class PastLookupsTest extends LookupFixture {
         List<Step> unheard = List.of(meta.remove(V4), meta.enter(next), two.open(next), two.allocate(next, "bob"));
         Step bob = unheard.get(3);
         assertThat(two.given().prefix()).isEqualTo(address);
-        Demand written = new Demand(bob.after().token(), 0, false);
+        ReadConsistency written = new ReadConsistency(bob.after().token(), 0, false);
         lab.owners.remove(0);
         assertProblem(ask(firstMillis, Long.MAX_VALUE, written, inHalfASecond()), Reason.STALE_READ);
         lab.owners.put(0, "a");
-        CompletableFuture<PastAnswer> answer = ask(firstMillis, Long.MAX_VALUE, written, soon());
+        CompletableFuture<HistoryResult> answer = ask(firstMillis, Long.MAX_VALUE, written, soon());
         unheard.forEach(c::copy);
         assertThat(told(answer).tenures())
                 .extracting(tenure -> tenure.owner().subscriber())
@@ -129,15 +129,16 @@ final class PastLookupsTest extends LookupFixture {
         assertThat(a.asked).isZero();
     }
 
-    private CompletableFuture<PastAnswer> ask(long fromMillis, long toMillis, long deadlineNanos) {
-        return ask(fromMillis, toMillis, Demand.LOCAL, deadlineNanos);
+    private CompletableFuture<HistoryResult> ask(long fromMillis, long toMillis, long deadlineNanos) {
+        return ask(fromMillis, toMillis, ReadConsistency.LOCAL, deadlineNanos);
     }
 
-    private CompletableFuture<PastAnswer> ask(long fromMillis, long toMillis, Demand demand, long deadlineNanos) {
-        return c.lookups.past(new PastQuestion("default", address, fromMillis, toMillis), demand, deadlineNanos);
+    private CompletableFuture<HistoryResult> ask(
+            long fromMillis, long toMillis, ReadConsistency demand, long deadlineNanos) {
+        return c.lookups.past(new HistoryQuery("default", address, fromMillis, toMillis), demand, deadlineNanos);
     }
 
-    private static PastAnswer told(CompletableFuture<PastAnswer> answer) {
+    private static HistoryResult told(CompletableFuture<HistoryResult> answer) {
         return answer.orTimeout(60, TimeUnit.SECONDS).join();
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.PoolGroupFinder;
-import io.nexus.api.service.lookup.Lookups.Answer;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.model.Identity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class SpellingLookupsTest extends LookupFixture {
     private static final String DASHES = "02-AA-00-00-00-01";
     private static final String COLONS = "02:aa:00:00:00:01";
-    private static final Demand LINEARIZABLE = new Demand(null, 0, true);
+    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
 
     private final CommandIds ids = new CommandIds();
     private final CommandRouter noWrites = (segment, commandId, command, deadline) -> {
@@ -33,14 +33,16 @@ final class SpellingLookupsTest extends LookupFixture {
     void anotherSpellingIsFoundLocallyWithoutALeader() {
         c.copy(one.allocate(V4, DASHES));
         a.kill();
-        assertThat(holders(bySubscriber(c, COLONS, null, Demand.LOCAL))).containsExactly(DASHES);
+        assertThat(holders(bySubscriber(c, COLONS, null, ReadConsistency.LOCAL)))
+                .containsExactly(DASHES);
         assertThat(holders(join(c.lookups.known(COLONS)))).isEmpty();
     }
 
     @Test
     void aLaggingReplicaLearnsAnotherSpellingFromTheLeader() {
         one.allocate(V4, DASHES);
-        assertThat(holders(bySubscriber(c, COLONS, null, Demand.LOCAL))).containsExactly(DASHES);
+        assertThat(holders(bySubscriber(c, COLONS, null, ReadConsistency.LOCAL)))
+                .containsExactly(DASHES);
     }
 
     @Test
@@ -93,7 +95,7 @@ final class SpellingLookupsTest extends LookupFixture {
                 .isEqualTo(Identity.of(DASHES));
     }
 
-    private static List<String> holders(Answer answer) {
+    private static List<String> holders(LookupResult answer) {
         return answer.allocations().stream()
                 .map(allocation -> allocation.owner().subscriber())
                 .toList();

@@ -11,7 +11,6 @@ import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.LookupFixture;
-import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolGroupService.GroupsSeen;
@@ -121,7 +120,7 @@ final class DemandedCatalogueTest extends LookupFixture {
         c.copy(alice);
         assertThat(allocated(join(group))).isEqualTo(1);
         assertThat(allocated(join(all))).isEqualTo(1);
-        assertThat(AsOf.position(join(group).asOf())).contains("1.1." + alice.seq());
+        assertThat(ReadPosition.position(join(group).asOf())).contains("1.1." + alice.seq());
         Step lost = one.allocate(V4, "bob");
         rebuild(a, alice.seq());
         assertProblem(groups.get("homes", atLeast(lost), soon()), Reason.WRITE_LOST);
@@ -175,7 +174,7 @@ final class DemandedCatalogueTest extends LookupFixture {
         c.copy(renamed);
         assertThat(join(isp).entry().revision()).isEqualTo(2);
         assertThat(join(isp).asOf().stalenessMillis()).isBetween(0L, HALF_AN_HOUR.maxStalenessMillis());
-        assertThat(AsOf.stalenessMillis(join(group).asOf())).isBetween(0L, HALF_AN_HOUR.maxStalenessMillis());
+        assertThat(ReadPosition.stalenessMillis(join(group).asOf())).isBetween(0L, HALF_AN_HOUR.maxStalenessMillis());
         lab.owners.remove(1);
         assertProblem(groups.get("homes", HALF_AN_HOUR, inHalfASecond()), Reason.STALE_READ);
         assertThat(join(isps.list(HALF_AN_HOUR, soon())).entries()).hasSize(1);

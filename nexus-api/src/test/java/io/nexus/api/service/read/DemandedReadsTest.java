@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.HistoryQuery;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.directory.PoolDirectory;
@@ -11,9 +13,6 @@ import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.PoolGroupFinder;
 import io.nexus.api.service.lookup.LookupFixture;
 import io.nexus.api.service.lookup.LookupService;
-import io.nexus.api.service.lookup.Lookups.AsOf;
-import io.nexus.api.service.lookup.Lookups.Demand;
-import io.nexus.api.service.lookup.Lookups.PastQuestion;
 import io.nexus.api.service.pool.PoolReader;
 import io.nexus.api.service.pool.PoolReader.PoolsSeen;
 import io.nexus.api.service.pool.PoolService;
@@ -86,7 +85,7 @@ final class DemandedReadsTest extends LookupFixture {
         }
         assertThat(allocated(join(pool))).containsExactly(1L);
         assertThat(allocated(join(all))).containsExactly(1L, 0L);
-        assertThat(AsOf.position(join(reservations).asOf())).contains("1.1." + alice.seq());
+        assertThat(ReadPosition.position(join(reservations).asOf())).contains("1.1." + alice.seq());
     }
 
     @Test
@@ -104,11 +103,11 @@ final class DemandedReadsTest extends LookupFixture {
         Step kept = one.allocate(V4, "alice");
         c.copy(kept);
         Token lost = one.allocate(V4, "bob").after().token();
-        PastQuestion past = new PastQuestion("default", one.given().prefix(), 0, Long.MAX_VALUE);
+        HistoryQuery past = new HistoryQuery("default", one.given().prefix(), 0, Long.MAX_VALUE);
         rebuild(a, kept.seq());
         assertProblem(list(OF_V4, atLeast(lost), soon()), Reason.WRITE_LOST);
         assertProblem(pools.get("v4", atLeast(lost), soon()), Reason.WRITE_LOST);
-        assertProblem(c.lookups.past(past, new Demand(lost, 0, false), soon()), Reason.WRITE_LOST);
+        assertProblem(c.lookups.past(past, new ReadConsistency(lost, 0, false), soon()), Reason.WRITE_LOST);
     }
 
     @Test
@@ -253,7 +252,7 @@ final class DemandedReadsTest extends LookupFixture {
         c.copy(alice);
         assertThat(subscribers(join(list))).containsExactly("alice");
         assertThat(allocated(join(all))).containsExactly(1L, 0L);
-        assertThat(AsOf.stalenessMillis(join(all).asOf())).isBetween(0L, HALF_AN_HOUR.maxStalenessMillis());
+        assertThat(ReadPosition.stalenessMillis(join(all).asOf())).isBetween(0L, HALF_AN_HOUR.maxStalenessMillis());
         lab.owners.remove(2);
         assertProblem(list(ALL, HALF_AN_HOUR, inHalfASecond()), Reason.STALE_READ);
         assertThat(subscribers(join(list(OF_V4, HALF_AN_HOUR, soon())))).containsExactly("alice");

@@ -11,7 +11,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.client.ReadAt;
 import io.nexus.api.local.LocalCluster;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.CreatePoolRequest;
@@ -227,7 +227,7 @@ final class QueryGrpcTest {
 
     private void assertDemanded(String token, long maxStalenessMillis) {
         assertThat(cluster.lookups.lastDemand())
-                .isEqualTo(new Demand(Token.decode(token).orElseThrow(), maxStalenessMillis, true));
+                .isEqualTo(new ReadConsistency(Token.decode(token).orElseThrow(), maxStalenessMillis, true));
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.nexus.api.service.lookup.Lookups.Demand;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.api.v1.Allocation;
 import java.util.HashSet;
@@ -140,7 +140,7 @@ class QueryHttpTest {
         for (int i = 0; i < paths.size(); i++) {
             String path = paths.get(i) + "owner=true&max_staleness_ms=" + (i + 1);
             assertThat(http.get(path, "X-Nexus-Token", token).status()).as(path).isEqualTo(200);
-            Demand demand = http.cluster.lookups.lastDemand();
+            ReadConsistency demand = http.cluster.lookups.lastDemand();
             assertThat(demand.token().encode()).as(path).isEqualTo(token);
             assertThat(demand.maxStalenessMillis()).as(path).isEqualTo(i + 1);
             assertThat(demand.owner()).as(path).isTrue();

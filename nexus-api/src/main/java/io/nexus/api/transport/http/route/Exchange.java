@@ -11,7 +11,7 @@ import io.nexus.api.error.StatusTable;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.lookup.LookupService.Found;
-import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.transport.http.json.ApiV1Json;
 import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.api.watch.keyspace.KeyPath;
@@ -296,9 +296,9 @@ public final class Exchange {
      * @param read what the answer was read from
      * @return the same for the body
      */
-    ObjectNode asOf(List<AsOf> read) {
-        long staleness = AsOf.stalenessMillis(read);
-        String position = AsOf.position(read);
+    ObjectNode asOf(List<ReadPosition> read) {
+        long staleness = ReadPosition.stalenessMillis(read);
+        String position = ReadPosition.position(read);
         context.header(STALENESS, Long.toString(staleness));
         context.header(POSITION, position);
         return ApiV1Json.asOf(staleness, position);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
-import io.nexus.api.service.lookup.Lookups.AsOf;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.watch.keyspace.Keyspace;
 import java.util.List;
 
@@ -73,7 +73,7 @@ public final class KeyRoutes {
         return freshness(json, listing.asOf(), listing.answeredBy());
     }
 
-    private static ObjectNode freshness(ObjectNode json, List<AsOf> asOf, String answeredBy) {
+    private static ObjectNode freshness(ObjectNode json, List<ReadPosition> asOf, String answeredBy) {
         ArrayNode rows = json.putArray("as_of");
         asOf.forEach(row -> rows.add(ProtoJson.of(ProtoMapper.asOf(row))));
         return json.put("answered_by", answeredBy);

@@ -8,8 +8,8 @@ import io.nexus.api.service.LastValueCache;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.Found;
-import io.nexus.api.service.lookup.Lookups.AsOf;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.transport.http.json.ApiV1Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +39,7 @@ public final class LookupShortcut extends Handler.Wrapper {
     private static final Freshness ANY = new Freshness("", 0, false);
 
     /** Lookups within a millisecond share theirs. */
-    private final LastValueCache<List<AsOf>, String> positions = new LastValueCache<>(AsOf::position);
+    private final LastValueCache<List<ReadPosition>, String> positions = new LastValueCache<>(ReadPosition::position);
 
     private final LookupService lookups;
     private final PoolService pools;

@@ -1,7 +1,11 @@
 package io.nexus.api.transport.radius.simulation;
 
+import io.nexus.api.service.HistoryQuery;
+import io.nexus.api.service.ReadConsistency;
+import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
+import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
@@ -28,9 +32,10 @@ final class LaggingLookups implements Lookups {
         this.leaders = leaders;
     }
 
-    private CompletableFuture<Answer> look(Demand demand, Function<Lookups, CompletableFuture<Answer>> lookup) {
-        if (demand.equals(Demand.LOCAL)) {
-            CompletableFuture<Answer> local = lookup.apply(replica);
+    private CompletableFuture<LookupResult> look(
+            ReadConsistency demand, Function<Lookups, CompletableFuture<LookupResult>> lookup) {
+        if (demand.equals(ReadConsistency.LOCAL)) {
+            CompletableFuture<LookupResult> local = lookup.apply(replica);
             if (!local.join().allocations().isEmpty()) {
                 return local;
             }
@@ -42,17 +47,19 @@ final class LaggingLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Answer> bySubscriber(String subscriber, String poolId, Demand demand, long deadline) {
+    public CompletableFuture<LookupResult> bySubscriber(
+            String subscriber, String poolId, ReadConsistency demand, long deadline) {
         return look(demand, from -> from.bySubscriber(subscriber, poolId, demand, deadline));
     }
 
     @Override
-    public CompletableFuture<Answer> byAddress(String space, Prefix address, Demand demand, long deadline) {
+    public CompletableFuture<LookupResult> byAddress(
+            String space, Prefix address, ReadConsistency demand, long deadline) {
         return look(demand, from -> from.byAddress(space, address, demand, deadline));
     }
 
     @Override
-    public Optional<Answer> atHand(String subscriber, List<String> poolIds) {
+    public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
         return replica.atHand(subscriber, poolIds);
     }
 
@@ -62,17 +69,18 @@ final class LaggingLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Answer> known(String subscriber) {
+    public CompletableFuture<LookupResult> known(String subscriber) {
         return replica.known(subscriber);
     }
 
     @Override
-    public CompletableFuture<PastAnswer> past(PastQuestion question, Demand demand, long deadline) {
+    public CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadline) {
         return leaders.past(question, demand, deadline);
     }
 
     @Override
-    public CompletableFuture<Map<Integer, Long>> level(Demand demand, Supplier<Set<Integer>> segments, long deadline) {
+    public CompletableFuture<Map<Integer, Long>> level(
+            ReadConsistency demand, Supplier<Set<Integer>> segments, long deadline) {
         throw new UnsupportedOperationException("the simulated replica cannot catch up on demand");
     }
 
