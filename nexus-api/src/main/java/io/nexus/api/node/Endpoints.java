@@ -15,8 +15,7 @@ import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BindingSweeper;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.CatalogueServices;
@@ -86,14 +85,14 @@ final class Endpoints implements AutoCloseable {
 
     Endpoints(NodeBase base, StartupGate ports, Readiness readiness, String version) {
         CommandIds ids = new CommandIds();
-        PoolFinder finder = new PoolFinder(base.pools(), ports.router(), ids, System::nanoTime);
         CatalogueDirectory further = base.pools().further();
-        PoolGroupFinder groupFinder = new PoolGroupFinder(further, finder, ports.router(), ids, System::nanoTime);
+        PoolResolver poolResolver = new PoolResolver(base.pools(), further, ports.router(), ids, System::nanoTime);
+
         LookupService lookups = new LookupService(
-                ports.lookups(), groupFinder, base.pools(), base.identity().nodeId());
+                ports.lookups(), poolResolver, base.pools(), base.identity().nodeId());
         PoolGroupReader groupReader = new PoolGroupReader(base.store(), base.pools(), groupThreads);
         AllocationService allocations = new AllocationService(new AllocationService.Ports(
-                finder, groupFinder, groupReader, ports.router(), ids, ports.lookups(), base.meters()));
+                poolResolver, groupReader, ports.router(), ids, ports.lookups(), base.meters()));
         this.segments = base.setup().segmentsMax();
         this.claimSweep = new BindingSweeper(
                 base.store(),
@@ -105,16 +104,17 @@ final class Endpoints implements AutoCloseable {
         int replication = base.setup().config().hashring().replication();
         SingleReplicaPools lone = new SingleReplicaPools(ports.cluster(), replication);
         ReplicaFreshness ages = new ReplicaFreshness(base.store(), ports.cluster(), ports.groups(), ports.lookups());
-        PoolService pools = new PoolService(base.pools(), finder, ports.router(), ids, ages, lone, ports.lookups());
+        PoolService pools =
+                new PoolService(base.pools(), poolResolver, ports.router(), ids, ages, lone, ports.lookups());
         this.shrinkWatch = new ShrinkMonitor(
                 base.store(),
                 base.pools(),
                 ports.groups(),
-                new PoolShrinking(finder, ports.router(), ids),
+                new PoolShrinking(poolResolver, ports.router(), ids),
                 pools.leaving(),
                 base.identity().nodeId());
         CatalogueServices catalogue = new CatalogueServices(
-                new PoolGroupService(further, base.pools(), ages, groupFinder, ports.router(), ids),
+                new PoolGroupService(further, base.pools(), ages, poolResolver, ports.router(), ids),
                 new IspService(further, ages, ports.router(), ids),
                 ages);
         ClusterService cluster = new ClusterService(
@@ -146,11 +146,11 @@ final class Endpoints implements AutoCloseable {
         Keyspace keyspace = new Keyspace(subtrees(base, cluster), ages, keyspaceThreads);
         Queries queries =
                 new Queries(ages, base.pools(), further, ports.clockAtHand(InstantSource.system()), keyspaceThreads);
-        BngReleaseService gateways = new BngReleaseService(base.pools(), groupFinder, finder, ports.router(), ids);
+        BngReleaseService gateways = new BngReleaseService(base.pools(), poolResolver, ports.router(), ids);
         backups = new BackupEndpoint(base.store(), ports.cluster(), ports.intact(), base.records());
         RestoreEndpoint restores = new RestoreEndpoint(
-                new PoolRestorer(finder, ports.router(), ids, lone),
-                new CatalogueRestorer(groupFinder, finder, ports.router(), ids, groupReader),
+                new PoolRestorer(poolResolver, ports.router(), ids, lone),
+                new CatalogueRestorer(poolResolver, ports.router(), ids, groupReader),
                 new RecordRestorer(base.records(), ports.router(), ids, recordThreads));
         UtilizationAlerts thresholds = new UtilizationAlerts(
                 base.meters(), ports.groups(), base.identity().nodeId());

@@ -21,8 +21,7 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.PoolGroupReader;
@@ -124,28 +123,27 @@ public final class LocalCluster implements AutoCloseable {
         router.listen(directory::learn);
         lookups = new ScanningLookups(store, directory, router, SEGMENTS);
         CommandIds ids = new CommandIds();
-        PoolFinder finder = new PoolFinder(directory, router, ids, nanoClock::get);
         catalogueDirectory = new StorePoolDirectory(store, SEGMENTS);
         catalogueDirectory.start();
         router.steps(catalogueDirectory::onStep);
-        PoolGroupFinder groupFinder =
-                new PoolGroupFinder(catalogueDirectory.further(), finder, router, ids, nanoClock::get);
+        PoolResolver poolResolver =
+                new PoolResolver(directory, catalogueDirectory.further(), router, ids, nanoClock::get);
         allocations = new AllocationService(new AllocationService.Ports(
-                finder, groupFinder, new PoolGroupReader(store, directory, threads), router, ids, lookups, meters));
+                poolResolver, new PoolGroupReader(store, directory, threads), router, ids, lookups, meters));
         ReplicaFreshness ages =
                 new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
         pools = new PoolService(
                 directory,
-                finder,
+                poolResolver,
                 router,
                 ids,
                 ages,
                 new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3),
                 lookups);
-        shrinking = new PoolShrinking(finder, router, ids);
-        lookupService = new LookupService(lookups, groupFinder, directory, NODE);
+        shrinking = new PoolShrinking(poolResolver, router, ids);
+        lookupService = new LookupService(lookups, poolResolver, directory, NODE);
         catalogue = new CatalogueServices(
-                new PoolGroupService(catalogueDirectory.further(), directory, ages, groupFinder, router, ids),
+                new PoolGroupService(catalogueDirectory.further(), directory, ages, poolResolver, router, ids),
                 new IspService(catalogueDirectory.further(), ages, router, ids),
                 ages);
         cluster = new ClusterService(
@@ -188,7 +186,7 @@ public final class LocalCluster implements AutoCloseable {
         watches = new Watches(
                 new Watches.Sources(changes, new SteadyCluster(NODE, plan()), List.of()), WATCHERS_MAX, meters);
         JsonValues values = new JsonValues();
-        gateways = new BngReleaseService(directory, groupFinder, finder, router, ids);
+        gateways = new BngReleaseService(directory, poolResolver, router, ids);
         keyspace = new Keyspace(
                 List.of(
                         new PoolsSubtree(store, directory, values),

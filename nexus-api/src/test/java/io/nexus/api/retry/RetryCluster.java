@@ -16,8 +16,7 @@ import io.nexus.api.client.call.Failure;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.record.RecordKind;
@@ -68,9 +67,8 @@ final class RetryCluster implements AutoCloseable {
     RetryCluster() {
         CommandIds ids = new CommandIds();
         ClusterView roster = new Roster(List.of(LocalCluster.plan().nodes().get(0), admit("n1"), admit("n2")));
-        PoolFinder pools = new PoolFinder(cluster.directory, cluster.router, ids, cluster.nanoClock::get);
-        PoolGroupFinder groups = new PoolGroupFinder(
-                cluster.catalogueDirectory.further(), pools, cluster.router, ids, cluster.nanoClock::get);
+        PoolResolver pools = new PoolResolver(
+                cluster.directory, cluster.catalogueDirectory.further(), cluster.router, ids, cluster.nanoClock::get);
         PoolGroupReader reader = new PoolGroupReader(cluster.store, cluster.directory, Runnable::run);
         BindableService[] services = {
             new AllocationEndpoint(cluster.allocations, cluster.lookupService),
@@ -90,7 +88,7 @@ final class RetryCluster implements AutoCloseable {
                             roster.plan().nodes().get(0))),
             new RestoreEndpoint(
                     new PoolRestorer(pools, cluster.router, ids, new SingleReplicaPools(roster, 3)),
-                    new CatalogueRestorer(groups, pools, cluster.router, ids, reader),
+                    new CatalogueRestorer(pools, cluster.router, ids, reader),
                     null)
         };
         for (BindableService service : services) {

@@ -5,8 +5,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.crdt.Position;
@@ -80,11 +79,9 @@ public final class GroupFixture {
                         Collections.nCopies(SEGMENTS + 1, seats))));
         CommandRouter router = around.apply(log);
         CommandIds ids = new CommandIds();
-        PoolFinder finder = new PoolFinder(directory, router, ids, System::nanoTime);
-        PoolGroupFinder groups = new PoolGroupFinder(directory.further(), finder, router, ids, System::nanoTime);
+        PoolResolver poolResolver = new PoolResolver(directory, directory.further(), router, ids, System::nanoTime);
         allocations = new AllocationService(new AllocationService.Ports(
-                finder,
-                groups,
+                poolResolver,
                 new PoolGroupReader(store, directory, Runnable::run),
                 router,
                 ids,

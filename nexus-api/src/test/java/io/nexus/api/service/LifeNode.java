@@ -11,8 +11,7 @@ import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.LifeTruth.Has;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.PoolGroupReader;
@@ -72,11 +71,9 @@ final class LifeNode {
         PoolDirectory seen = around.apply(directory);
         reader = new StoreReader(store, seen);
         CommandIds ids = new CommandIds();
-        PoolFinder finder = new PoolFinder(seen, router, ids, nanoClock);
-        PoolGroupFinder groups = new PoolGroupFinder(directory.further(), finder, router, ids, nanoClock);
+        PoolResolver poolResolver = new PoolResolver(seen, directory.further(), router, ids, nanoClock);
         allocations = new AllocationService(new AllocationService.Ports(
-                finder,
-                groups,
+                poolResolver,
                 new PoolGroupReader(store, seen, Runnable::run),
                 router,
                 ids,
@@ -85,9 +82,9 @@ final class LifeNode {
         SteadyCluster cluster = new SteadyCluster("n", plan);
         SingleReplicaPools lone = new SingleReplicaPools(cluster, 3);
         ReplicaFreshness ages = new ReplicaFreshness(store, cluster, new NobodyKnown(), lookups);
-        pools = new PoolService(seen, finder, router, ids, ages, lone, lookups);
-        shrinking = new PoolShrinking(finder, router, ids);
-        restoring = new PoolRestorer(finder, router, ids, lone);
+        pools = new PoolService(seen, poolResolver, router, ids, ages, lone, lookups);
+        shrinking = new PoolShrinking(poolResolver, router, ids);
+        restoring = new PoolRestorer(poolResolver, router, ids, lone);
     }
 
     private static final class NobodyKnown implements RaftGroupView {

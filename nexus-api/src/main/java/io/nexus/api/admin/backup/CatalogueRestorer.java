@@ -10,8 +10,7 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.allocation.PoolGroupAccess;
 import io.nexus.api.service.allocation.PoolGroupAccess.Found;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
@@ -40,15 +39,10 @@ public final class CatalogueRestorer {
     private final PoolGroupAccess groups;
 
     /** @param reader is not asked for what a claim says */
-    public CatalogueRestorer(
-            PoolGroupFinder groupFinder,
-            PoolFinder finder,
-            CommandRouter router,
-            CommandIds ids,
-            PoolGroupReader reader) {
+    public CatalogueRestorer(PoolResolver poolResolver, CommandRouter router, CommandIds ids, PoolGroupReader reader) {
         this.catalogue = new CatalogueCalls(router, ids);
         this.groups =
-                new PoolGroupAccess(groupFinder, finder, new PoolCommands(finder, router, ids), router, ids, reader);
+                new PoolGroupAccess(poolResolver, new PoolCommands(poolResolver, router, ids), router, ids, reader);
     }
 
     /** Answers what was not entered. */
@@ -94,8 +88,8 @@ public final class CatalogueRestorer {
      * @param claims as the home had them
      */
     public CompletableFuture<List<Conflict>> claims(String groupId, List<Allocation> claims, long deadlineNanos) {
-        return groups.groups()
-                .ask(groupId, deadlineNanos)
+        return groups.poolResolver()
+                .fetchGroup(groupId, deadlineNanos)
                 .thenCompose(group -> groups.resolve(
                         group.orElseThrow(() -> Problem.field("claims_of", "there is no group %s", groupId)
                                 .exception()),

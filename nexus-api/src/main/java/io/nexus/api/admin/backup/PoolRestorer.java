@@ -8,7 +8,7 @@ import io.nexus.api.service.CatalogueCalls;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
-import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
@@ -39,13 +39,13 @@ import java.util.concurrent.CompletableFuture;
  * beginning. Thread-safe, never blocks.
  */
 public final class PoolRestorer {
-    private final PoolFinder finder;
+    private final PoolResolver poolResolver;
     private final CommandRouter router;
     private final CommandIds ids;
     private final SingleReplicaPools lone;
 
-    public PoolRestorer(PoolFinder finder, CommandRouter router, CommandIds ids, SingleReplicaPools lone) {
-        this.finder = finder;
+    public PoolRestorer(PoolResolver poolResolver, CommandRouter router, CommandIds ids, SingleReplicaPools lone) {
+        this.poolResolver = poolResolver;
         this.router = router;
         this.ids = ids;
         this.lone = lone;
@@ -123,7 +123,7 @@ public final class PoolRestorer {
         return checked.thenCompose(none -> call.submit(place(backed))).thenCompose(placed -> {
             PoolEntry here = Objects.requireNonNull(((Outcome.Accepted) Outcomes.accepted(placed)).pool());
             if (!backed.ended() && !Outcomes.isReplay(placed)) {
-                finder.keep(here.spec().id(), here);
+                poolResolver.cachePool(here.spec().id(), here);
             }
             return begin(backed, here, deadlineNanos);
         });

@@ -17,8 +17,7 @@ import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.TargetPins;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.lookup.PoolGroupLookups;
 import io.nexus.api.service.lookup.PoolGroupReader;
@@ -63,12 +62,12 @@ public final class AllocationService {
 
     private final CommandRouter router;
     private final TargetPins pins;
-    private final PoolFinder finder;
+    private final PoolResolver poolResolver;
     private final PoolCommands commands;
     private final CommandIds ids;
     private final PoolGroupLookups lookups;
     private final SubscriberResolver resolver;
-    private final PoolGroupFinder groups;
+
     private final PoolGroupCalls groupCalls;
     private final DryRunService outlooks;
     private final LineLeaseService lineLeases;
@@ -77,14 +76,13 @@ public final class AllocationService {
     public AllocationService(Ports ports) {
         this.router = ports.router;
         this.pins = new TargetPins(router);
-        this.finder = ports.finder;
-        this.groups = ports.groups;
+        this.poolResolver = ports.poolResolver;
+
         this.ids = ports.ids;
-        this.commands = new PoolCommands(finder, ports.router, ids);
-        this.lookups = new PoolGroupLookups(ports.lookups, groups);
-        this.resolver = new SubscriberResolver(ports.lookups, groups);
-        PoolGroupAccess groupPorts =
-                new PoolGroupAccess(groups, finder, commands, ports.router, ids, ports.groupReader);
+        this.commands = new PoolCommands(poolResolver, ports.router, ids);
+        this.lookups = new PoolGroupLookups(ports.lookups, poolResolver);
+        this.resolver = new SubscriberResolver(ports.lookups, poolResolver);
+        PoolGroupAccess groupPorts = new PoolGroupAccess(poolResolver, commands, ports.router, ids, ports.groupReader);
         this.groupCalls = new PoolGroupCalls(groupPorts);
         this.outlooks = new DryRunService(groupPorts, resolver);
         this.meters = ports.meters;
@@ -103,8 +101,8 @@ public final class AllocationService {
 
     /** What the service is built on. */
     public record Ports(
-            PoolFinder finder,
-            PoolGroupFinder groups,
+            PoolResolver poolResolver,
+
             PoolGroupReader groupReader,
             CommandRouter router,
             CommandIds ids,
@@ -180,7 +178,8 @@ public final class AllocationService {
                     Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
                     String kind = isOffer ? "offer" : "allocate";
                     return resolver.forAllocation(given, poolId, request.ip(), deadlineNanos)
-                            .thenCompose(owner -> groups.find(poolId, deadlineNanos)
+                            .thenCompose(owner -> poolResolver
+                                    .resolveGroup(poolId, deadlineNanos)
                                     .thenCompose(group -> {
                                         // A home's receipts are not tied to a group, so the id must tell groups and
                                         // identities apart.
@@ -288,8 +287,9 @@ public final class AllocationService {
             long deadlineNanos,
             BiFunction<Identity, Optional<GroupEntry>, CompletableFuture<Renewed>> write) {
         return resolver.forUpdate(given, poolId, deadlineNanos)
-                .thenCompose(
-                        owner -> groups.find(poolId, deadlineNanos).thenCompose(group -> write.apply(owner, group)))
+                .thenCompose(owner -> poolResolver
+                        .resolveGroup(poolId, deadlineNanos)
+                        .thenCompose(group -> write.apply(owner, group)))
                 .thenApply(renewed -> renewed.requestedAs(given.subscriber()));
     }
 
@@ -335,7 +335,8 @@ public final class AllocationService {
             String kind = isDecline ? "decline" : "release";
             long commandId = ids.of(kind, given.subscriber(), requestId);
 
-            Function<Identity, CompletableFuture<Released>> release = owner -> groups.find(poolId, deadlineNanos)
+            Function<Identity, CompletableFuture<Released>> release = owner -> poolResolver
+                    .resolveGroup(poolId, deadlineNanos)
                     .thenCompose(group -> group.isPresent()
                             ? groupCalls.end(
                                     group.get(),
@@ -436,10 +437,10 @@ public final class AllocationService {
      * @param poolId that was asked for; null: none
      */
     private List<Allocation> confirmed(List<Allocation> allocations, @Nullable String poolId) {
-        boolean isOnePool = poolId != null && groups.here(poolId) == null;
+        boolean isOnePool = poolId != null && poolResolver.localGroup(poolId) == null;
         return allocations.stream()
                 .filter(allocation ->
-                        isOnePool || !allocation.stage().isOffer() || !groups.hasPool(allocation.poolId()))
+                        isOnePool || !allocation.stage().isOffer() || !poolResolver.isInAnyGroup(allocation.poolId()))
                 .toList();
     }
 
@@ -501,7 +502,7 @@ public final class AllocationService {
             result = granted.created() ? "created" : "existing";
         } else {
             result = Problems.of(Objects.requireNonNull(thrown)).reason().name();
-            pool = finder.knows(poolId) || groups.here(poolId) != null ? poolId : UNKNOWN_POOL;
+            pool = poolResolver.isKnownPool(poolId) || poolResolver.localGroup(poolId) != null ? poolId : UNKNOWN_POOL;
         }
         meters.counter(MetricNames.ALLOCATIONS, "pool", pool, "result", result).inc();
         long nanos = System.nanoTime() - startNanos;

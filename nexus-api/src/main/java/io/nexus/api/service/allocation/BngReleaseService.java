@@ -11,8 +11,7 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
@@ -38,16 +37,15 @@ public final class BngReleaseService {
 
     private final TargetPins pins;
     private final PoolDirectory directory;
-    private final PoolGroupFinder groups;
+    private final PoolResolver poolResolver;
     private final PoolCommands commands;
     private final CommandIds ids;
 
-    public BngReleaseService(
-            PoolDirectory directory, PoolGroupFinder groups, PoolFinder finder, CommandRouter router, CommandIds ids) {
+    public BngReleaseService(PoolDirectory directory, PoolResolver poolResolver, CommandRouter router, CommandIds ids) {
         this.pins = new TargetPins(router);
         this.directory = directory;
-        this.groups = groups;
-        this.commands = new PoolCommands(finder, router, ids);
+        this.poolResolver = poolResolver;
+        this.commands = new PoolCommands(poolResolver, router, ids);
         this.ids = ids;
     }
 
@@ -94,7 +92,8 @@ public final class BngReleaseService {
                         .thenCompose(first -> call.inAll(first.get(0)));
             }
             String id = RequestValidator.pool("pool_id", poolId);
-            return groups.find(id, deadlineNanos)
+            return poolResolver
+                    .resolveGroup(id, deadlineNanos)
                     .thenCompose(group -> group.isPresent()
                             ? pins.retain(
                                             META_SEGMENT,

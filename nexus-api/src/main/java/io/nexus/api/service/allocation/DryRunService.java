@@ -45,11 +45,11 @@ public final class DryRunService {
             String poolId = RequestValidator.pool("pool_id", request.poolId());
             byte[] mac = RequestValidator.mac(request.mac());
             int length = RequestValidator.length(request.prefixLength());
-            return ports.groups()
-                    .find(poolId, deadlineNanos)
+            return ports.poolResolver()
+                    .resolveGroup(poolId, deadlineNanos)
                     .thenCompose(group -> group.isEmpty()
-                            ? ports.pools()
-                                    .find("pool_id", poolId, deadlineNanos)
+                            ? ports.poolResolver()
+                                    .resolvePool("pool_id", poolId, deadlineNanos)
                                     .thenApply(List::of)
                             : ports.resolve(group.get(), deadlineNanos)
                                     .thenApply(found -> found.candidates(request.ip(), length)))

@@ -90,7 +90,7 @@ public final class LineLeaseService {
 
     /** True if this node knows a pool or a pool group of that id. */
     public boolean isKnown(String id) {
-        return ports.groups().here(id) != null || directory().byId(id) != null;
+        return ports.poolResolver().localGroup(id) != null || directory().byId(id) != null;
     }
 
     /** True if the pool's leader would give the subscriber a reserved address. */
@@ -107,8 +107,8 @@ public final class LineLeaseService {
     /** Allocates under the first of the identities that the leader accepts for the login's line. */
     public CompletableFuture<Granted> login(Request request, List<Identity> identities, long deadlineNanos) {
         long startNanos = System.nanoTime();
-        return Futures.guarded(() -> ports.groups()
-                        .find(request.poolId, deadlineNanos)
+        return Futures.guarded(() -> ports.poolResolver()
+                        .resolveGroup(request.poolId, deadlineNanos)
                         .thenCompose(group -> login(request, group, identities.iterator(), deadlineNanos)))
                 .whenComplete(
                         (granted, thrown) -> allocationMeter.measure(request.poolId, startNanos, granted, thrown));

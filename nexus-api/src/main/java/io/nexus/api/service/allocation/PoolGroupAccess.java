@@ -6,8 +6,7 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.crdt.Token;
@@ -32,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What calls to pool groups are made of: the group's home, its pools, and what this node knows. Thread-safe, never blocks. */
 public record PoolGroupAccess(
-        PoolGroupFinder groups,
-        PoolFinder pools,
+        PoolResolver poolResolver,
         PoolCommands commands,
         CommandRouter router,
         CommandIds ids,
@@ -101,7 +99,7 @@ public record PoolGroupAccess(
     public CompletableFuture<Found> resolve(GroupEntry group, long deadlineNanos) {
         CompletableFuture<List<PoolEntry>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (String id : group.pools()) {
-            all = all.thenCombine(pools.find("pool_id", id, deadlineNanos), (list, pool) -> {
+            all = all.thenCombine(poolResolver.resolvePool("pool_id", id, deadlineNanos), (list, pool) -> {
                 list.add(pool);
                 return list;
             });
@@ -111,7 +109,7 @@ public record PoolGroupAccess(
 
     /** The group as it is now, by the word of the catalogue's owner. */
     CompletableFuture<Found> again(GroupEntry group, long deadlineNanos) {
-        return groups.ask(group.id(), deadlineNanos).thenCompose(now -> {
+        return poolResolver.fetchGroup(group.id(), deadlineNanos).thenCompose(now -> {
             if (now.isEmpty()) {
                 throw new Problem(Reason.NO_SUCH_POOL, "group " + group.id() + " is gone", "pool_id", null).exception();
             }

@@ -8,7 +8,7 @@ import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.ReservationPeriod;
 import io.nexus.api.service.history.UnitReader;
@@ -36,9 +36,9 @@ public final class LookupService {
     private final String selfId;
 
     /** @param selfId this node's id, told with each answer */
-    public LookupService(Lookups lookups, PoolGroupFinder groups, PoolDirectory directory, String selfId) {
+    public LookupService(Lookups lookups, PoolResolver resolver, PoolDirectory directory, String selfId) {
         this.lookups = lookups;
-        this.grouped = new PoolGroupLookups(lookups, groups);
+        this.grouped = new PoolGroupLookups(lookups, resolver);
         this.directory = directory;
         this.selfId = selfId;
     }

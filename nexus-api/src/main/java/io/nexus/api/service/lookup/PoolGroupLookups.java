@@ -1,7 +1,7 @@
 package io.nexus.api.service.lookup;
 
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.api.service.read.PartialLookupResult;
 import io.nexus.api.service.read.ReadPosition;
@@ -36,17 +36,17 @@ public final class PoolGroupLookups {
     private static final long DOUBT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Lookups lookups;
-    private final PoolGroupFinder groups;
+    private final PoolResolver resolver;
 
-    public PoolGroupLookups(Lookups lookups, PoolGroupFinder groups) {
+    public PoolGroupLookups(Lookups lookups, PoolResolver resolver) {
         this.lookups = lookups;
-        this.groups = groups;
+        this.resolver = resolver;
     }
 
     /** @param poolId of a pool or a group; null: all */
     public CompletableFuture<LookupResult> bySubscriber(
             String subscriber, @Nullable String poolId, ReadConsistency demand, long deadlineNanos) {
-        CompletableFuture<LookupResult> answer = poolId == null || groups.isPool(poolId)
+        CompletableFuture<LookupResult> answer = poolId == null || resolver.isListedPool(poolId)
                 ? lookups.bySubscriber(subscriber, poolId, demand, deadlineNanos)
                 : new Search(subscriber, poolId, demand, deadlineNanos).answer();
         return answer.thenApply(found -> ofBestSpelling(subscriber, found));
@@ -91,13 +91,13 @@ public final class PoolGroupLookups {
         }
 
         private CompletableFuture<LookupResult> answer() {
-            GroupEntry group = groups.here(id);
+            GroupEntry group = resolver.localGroup(id);
             Token token = demand.token();
-            return group == null || token == null || groups.isIn(group, token.stream())
+            return group == null || token == null || resolver.hasPoolInSegment(group, token.stream())
                     ? answer(group)
                     // The write may be in a pool that came to the group since.
                     : lookups.level(demand, () -> CATALOGUE, deadlineNanos)
-                            .thenCompose(level -> answer(groups.here(id)));
+                            .thenCompose(level -> answer(resolver.localGroup(id)));
         }
 
         private CompletableFuture<LookupResult> answer(@Nullable GroupEntry group) {
@@ -120,7 +120,7 @@ public final class PoolGroupLookups {
             long until = now + Math.min(deadlineNanos - now, foundAny ? DOUBT_NANOS : Long.MAX_VALUE);
             CompletableFuture<LookupResult> sure = lookups.level(OWNER, () -> CATALOGUE, until)
                     .thenCompose(level -> {
-                        GroupEntry latest = groups.here(id);
+                        GroupEntry latest = resolver.localGroup(id);
                         return Objects.equals(latest, group) ? CompletableFuture.completedFuture(answer) : look(latest);
                     });
             return foundAny ? sure.exceptionally(failure -> answer) : sure;

@@ -3,7 +3,7 @@ package io.nexus.api.service.lookup;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
@@ -33,12 +33,12 @@ public final class SubscriberResolver {
 
     private final Lookups lookups;
     private final PoolGroupLookups grouped;
-    private final PoolGroupFinder groups;
+    private final PoolResolver resolver;
 
-    public SubscriberResolver(Lookups lookups, PoolGroupFinder groups) {
+    public SubscriberResolver(Lookups lookups, PoolResolver resolver) {
         this.lookups = lookups;
-        this.grouped = new PoolGroupLookups(lookups, groups);
-        this.groups = groups;
+        this.grouped = new PoolGroupLookups(lookups, resolver);
+        this.resolver = resolver;
     }
 
     /** For a write that changes an existing allocation in a pool or pool group. */
@@ -128,7 +128,7 @@ public final class SubscriberResolver {
     }
 
     private List<String> poolIds(String poolOrGroupId) {
-        GroupEntry group = groups.here(poolOrGroupId);
+        GroupEntry group = resolver.localGroup(poolOrGroupId);
         return group == null ? List.of(poolOrGroupId) : group.pools();
     }
 

@@ -7,7 +7,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -30,12 +30,12 @@ public final class PoolCommands {
     /** Where requests about allocations name the pool. */
     private static final String FIELD = "pool_id";
 
-    private final PoolFinder finder;
+    private final PoolResolver poolResolver;
     private final CommandRouter router;
     private final CommandIds ids;
 
-    public PoolCommands(PoolFinder finder, CommandRouter router, CommandIds ids) {
-        this.finder = finder;
+    public PoolCommands(PoolResolver poolResolver, CommandRouter router, CommandIds ids) {
+        this.poolResolver = poolResolver;
         this.router = router;
         this.ids = ids;
     }
@@ -54,9 +54,9 @@ public final class PoolCommands {
     /** @param command made for the entry that was found; may throw a {@code ProblemException} */
     public CompletableFuture<Done> submit(
             String poolId, long commandId, Function<PoolEntry, Command> command, long deadlineNanos) {
-        return finder.find(FIELD, poolId, deadlineNanos).thenCompose(pool -> {
+        return poolResolver.resolvePool(FIELD, poolId, deadlineNanos).thenCompose(pool -> {
             Call call = new Call(commandId, command, deadlineNanos);
-            return finder.isOpen(pool) ? call.submit(pool, 1) : call.open(pool, 1);
+            return poolResolver.isOpen(pool) ? call.submit(pool, 1) : call.open(pool, 1);
         });
     }
 
@@ -94,7 +94,7 @@ public final class PoolCommands {
         return router.submit(pool.segment(), ids.next(), new Command.OpenPool(pool), deadlineNanos)
                 .thenApply(decided -> {
                     if (!(decided.outcome() instanceof Outcome.Rejected)) {
-                        finder.keepOpened(pool);
+                        poolResolver.markOpen(pool);
                     }
                     return decided.outcome();
                 });
@@ -153,7 +153,8 @@ public final class PoolCommands {
             if (!ended(rejected.reason()) || attempt == ATTEMPTS_MAX) {
                 return CompletableFuture.failedFuture(problem(rejected));
             }
-            return finder.ask(FIELD, pool.spec().id(), deadlineNanos)
+            return poolResolver
+                    .fetchPool(FIELD, pool.spec().id(), deadlineNanos)
                     .thenCompose(now -> isSealed && now.instance() == pool.instance()
                             ? CompletableFuture.failedFuture(halfDeleted(pool))
                             : open(now, attempt + 1));

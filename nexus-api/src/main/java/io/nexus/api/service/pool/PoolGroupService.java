@@ -15,7 +15,7 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -31,7 +31,6 @@ import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +41,7 @@ public final class PoolGroupService {
     private final CatalogueDirectory directory;
     private final PoolDirectory pools;
     private final ReplicaFreshness ages;
-    private final PoolGroupFinder finder;
+    private final PoolResolver poolResolver;
     private final CatalogueCalls catalogue;
 
     /** @param ages of the copies that groups and their pools are read from */
@@ -50,13 +49,13 @@ public final class PoolGroupService {
             CatalogueDirectory directory,
             PoolDirectory pools,
             ReplicaFreshness ages,
-            PoolGroupFinder finder,
+            PoolResolver poolResolver,
             CommandRouter router,
             CommandIds ids) {
         this.directory = directory;
         this.pools = pools;
         this.ages = ages;
-        this.finder = finder;
+        this.poolResolver = poolResolver;
         this.catalogue = new CatalogueCalls(router, ids);
     }
 
@@ -134,7 +133,7 @@ public final class PoolGroupService {
                 .thenApply(decided -> {
                     Outcomes.accepted(decided);
                     if (!Outcomes.isReplay(decided)) {
-                        finder.keep(id, Optional.empty());
+                        poolResolver.cacheGroup(id, null);
                     }
                     return decided.token();
                 }));
@@ -143,7 +142,9 @@ public final class PoolGroupService {
     public CompletableFuture<GroupView> get(String id, long deadlineNanos) {
         return guarded(() -> {
             RequestValidator.pool("id", id);
-            return finder.find(id, deadlineNanos).thenApply(group -> view(group.orElseThrow(() -> noSuchGroup(id))));
+            return poolResolver
+                    .resolveGroup(id, deadlineNanos)
+                    .thenApply(group -> view(group.orElseThrow(() -> noSuchGroup(id))));
         });
     }
 
@@ -216,7 +217,7 @@ public final class PoolGroupService {
     private Written written(CommandResult decided) {
         Outcome.GroupAccepted accepted = (Outcome.GroupAccepted) Outcomes.accepted(decided);
         if (!Outcomes.isReplay(decided)) {
-            finder.keep(accepted.group().id(), Optional.of(accepted.group()));
+            poolResolver.cacheGroup(accepted.group().id(), accepted.group());
         }
         return new Written(view(accepted.group()), accepted.changed(), decided.token());
     }

@@ -2,7 +2,7 @@ package io.nexus.api.service.pool;
 
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService.PoolView;
@@ -46,7 +46,7 @@ public final class PoolReader {
             Map<Integer, ReadPosition> before = copies.now();
             List<PoolView> found = pools.known(List.of(known));
             if (found.isEmpty()) {
-                throw PoolFinder.noSuchPool("id", known);
+                throw PoolResolver.noSuchPool("id", known);
             }
             return PoolsSeen.of(before, found);
         });

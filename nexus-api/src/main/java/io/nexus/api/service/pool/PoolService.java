@@ -16,8 +16,8 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
-import io.nexus.api.service.directory.PoolFinder;
 import io.nexus.api.service.directory.PoolForecast;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -48,7 +48,7 @@ public final class PoolService {
     private static final int UPDATES_MAX = 3;
 
     private final PoolDirectory directory;
-    private final PoolFinder finder;
+    private final PoolResolver poolResolver;
     private final CommandRouter router;
     private final CommandIds ids;
     private final ReplicaFreshness ages;
@@ -66,18 +66,18 @@ public final class PoolService {
      */
     public PoolService(
             PoolDirectory directory,
-            PoolFinder finder,
+            PoolResolver poolResolver,
             CommandRouter router,
             CommandIds ids,
             ReplicaFreshness ages,
             SingleReplicaPools lone,
             Lookups lookups) {
         this.directory = directory;
-        this.finder = finder;
+        this.poolResolver = poolResolver;
         this.router = router;
         this.ids = ids;
         this.ages = ages;
-        this.commands = new PoolCommands(finder, router, ids);
+        this.commands = new PoolCommands(poolResolver, router, ids);
         this.deletion = new PoolDeletion(commands, router, ids);
         this.catalogue = new CatalogueCalls(router, ids);
         this.lone = lone;
@@ -161,7 +161,7 @@ public final class PoolService {
         PoolEntry entry = Objects.requireNonNull(accepted(decided).pool(), "the catalogue answers the entry");
         boolean isReplay = Outcomes.isReplay(decided);
         if (!isReplay) {
-            finder.keep(entry.spec().id(), entry);
+            poolResolver.cachePool(entry.spec().id(), entry);
         }
         return commands.open(entry, deadlineNanos).handle((opened, thrown) -> {
             Problem problem = thrown == null ? null : Problems.of(thrown);
@@ -206,7 +206,7 @@ public final class PoolService {
 
     private CompletableFuture<ChangedPool> update(
             Requests.PoolChange change, String id, CatalogueCalls.Call call, int attempts, long deadlineNanos) {
-        return finder.ask("id", id, deadlineNanos).thenCompose(entry -> {
+        return poolResolver.fetchPool("id", id, deadlineNanos).thenCompose(entry -> {
             PoolSpec wanted = PoolUpdateValidator.changed(entry.spec(), change);
             requireFeatureLevel(wanted);
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
@@ -245,7 +245,7 @@ public final class PoolService {
 
     /** From this node's directory, so that gateways can start without any leader; else from the catalogue's owner. */
     public CompletableFuture<PoolView> get(String id, long deadlineNanos) {
-        return guarded(() -> finder.find("id", RequestValidator.pool("id", id), deadlineNanos))
+        return guarded(() -> poolResolver.resolvePool("id", RequestValidator.pool("id", id), deadlineNanos))
                 .thenApply(this::view);
     }
 
@@ -318,13 +318,13 @@ public final class PoolService {
                 .thenApply(found -> {
                     if (Outcome.Replayed.unwrap(found.outcome()) instanceof Outcome.Rejected rejected
                             && rejected.reason() == Reason.NO_SUCH_POOL) {
-                        throw PoolFinder.noSuchPool("id", id);
+                        throw PoolResolver.noSuchPool("id", id);
                     }
                     return Objects.requireNonNull(accepted(found).pool(), "FindPool answers the entry");
                 })
                 .thenCompose(entry -> deletion.run(entry, deadlineNanos))
                 .thenApply(token -> {
-                    finder.keep(id, null);
+                    poolResolver.cachePool(id, null);
                     return token;
                 });
     }

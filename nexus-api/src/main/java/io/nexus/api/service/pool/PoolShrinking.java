@@ -4,7 +4,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
-import io.nexus.api.service.directory.PoolFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.PoolEntry;
@@ -16,16 +16,16 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
  */
 public final class PoolShrinking {
-    private final PoolFinder finder;
+    private final PoolResolver poolResolver;
     private final CommandRouter router;
     private final CommandIds ids;
     private final PoolCommands commands;
 
-    public PoolShrinking(PoolFinder finder, CommandRouter router, CommandIds ids) {
-        this.finder = finder;
+    public PoolShrinking(PoolResolver poolResolver, CommandRouter router, CommandIds ids) {
+        this.poolResolver = poolResolver;
         this.router = router;
         this.ids = ids;
-        this.commands = new PoolCommands(finder, router, ids);
+        this.commands = new PoolCommands(poolResolver, router, ids);
     }
 
     /**
@@ -35,8 +35,9 @@ public final class PoolShrinking {
      * @return false: not yet, or not any more
      */
     public CompletableFuture<Boolean> end(PoolEntry pool, long deadlineNanos) {
-        CompletableFuture<Void> told =
-                finder.isOpen(pool) ? CompletableFuture.completedFuture(null) : commands.open(pool, deadlineNanos);
+        CompletableFuture<Void> told = poolResolver.isOpen(pool)
+                ? CompletableFuture.completedFuture(null)
+                : commands.open(pool, deadlineNanos);
         ShrinkPool command = new ShrinkPool(pool.instance(), pool.revision());
         return told.thenCompose(open -> router.submit(pool.segment(), ids.next(), command, deadlineNanos))
                 .thenCompose(empty -> empty.outcome() instanceof Outcome.Accepted
@@ -50,7 +51,7 @@ public final class PoolShrinking {
             if (shrunk == null) {
                 return CompletableFuture.completedFuture(false);
             }
-            finder.keep(shrunk.spec().id(), shrunk);
+            poolResolver.cachePool(shrunk.spec().id(), shrunk);
             return commands.open(shrunk, deadlineNanos).thenApply(open -> true);
         });
     }

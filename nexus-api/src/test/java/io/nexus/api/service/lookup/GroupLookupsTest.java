@@ -10,8 +10,7 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.command.Command;
@@ -36,9 +35,9 @@ final class GroupLookupsTest extends LookupFixture {
 
     private final List<Command> written = Collections.synchronizedList(new ArrayList<>());
     private final CommandIds ids = new CommandIds();
-    private final PoolFinder pools = new PoolFinder(c.directory, this::write, ids, System::nanoTime);
-    private final PoolGroupFinder groups =
-            new PoolGroupFinder(c.directory.further(), pools, this::write, ids, System::nanoTime);
+
+    private final PoolResolver groups =
+            new PoolResolver(c.directory, c.directory.further(), this::write, ids, System::nanoTime);
     private final PoolGroupLookups lookups = new PoolGroupLookups(c.lookups, groups);
 
     @BeforeEach
@@ -161,7 +160,6 @@ final class GroupLookupsTest extends LookupFixture {
     @Test
     void everything_isReleasedAndRenewed_alsoInAPoolThatCameToTheGroup() {
         AllocationService allocations = new AllocationService(new AllocationService.Ports(
-                pools,
                 groups,
                 new PoolGroupReader(c.store, c.directory, c.threads),
                 this::write,

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.LookupResult;
 import io.nexus.statemachine.model.Identity;
 import java.util.List;
@@ -22,12 +21,8 @@ final class SpellingLookupsTest extends LookupFixture {
     private final CommandRouter noWrites = (segment, commandId, command, deadline) -> {
         throw new AssertionError(command);
     };
-    private final PoolGroupFinder groups = new PoolGroupFinder(
-            c.directory.further(),
-            new PoolFinder(c.directory, noWrites, ids, System::nanoTime),
-            noWrites,
-            ids,
-            System::nanoTime);
+    private final PoolResolver groups =
+            new PoolResolver(c.directory, c.directory.further(), noWrites, ids, System::nanoTime);
 
     @Test
     void anotherSpellingIsFoundLocallyWithoutALeader() {

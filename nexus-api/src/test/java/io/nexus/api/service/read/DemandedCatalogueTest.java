@@ -8,8 +8,7 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.directory.CatalogueDirectory;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupFixture;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
@@ -49,13 +48,13 @@ final class DemandedCatalogueTest extends LookupFixture {
         CommandIds ids = new CommandIds();
         CommandRouter owner = (segment, commandId, command, deadline) -> CompletableFuture.completedFuture(
                 new CommandResult(ownersWord(((FindIsp) command).id()), new Token(0, 1, 1)));
-        PoolFinder finder = new PoolFinder(c.directory, owner, ids, System::nanoTime);
+
         CatalogueDirectory directory = c.directory.further();
         groups = new PoolGroupService(
                 directory,
                 c.directory,
                 ages,
-                new PoolGroupFinder(directory, finder, owner, ids, System::nanoTime),
+                new PoolResolver(c.directory, directory, owner, ids, System::nanoTime),
                 owner,
                 ids);
         isps = new IspService(directory, ages, owner, ids);

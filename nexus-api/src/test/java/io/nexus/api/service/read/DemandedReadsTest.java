@@ -9,8 +9,7 @@ import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupFixture;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolReader;
@@ -61,11 +60,10 @@ final class DemandedReadsTest extends LookupFixture {
             throw new AssertionError("nothing is written");
         };
         CommandIds ids = new CommandIds();
-        PoolFinder finder = new PoolFinder(c.directory, none, ids, System::nanoTime);
-        PoolGroupFinder groups = new PoolGroupFinder(c.directory.further(), finder, none, ids, System::nanoTime);
+        PoolResolver poolResolver = new PoolResolver(c.directory, c.directory.further(), none, ids, System::nanoTime);
         pools = new PoolReader(
-                new PoolService(directory, finder, none, ids, ages, new SingleReplicaPools(c, 3), c.lookups),
-                new LookupService(c.lookups, groups, c.directory, "c"));
+                new PoolService(directory, poolResolver, none, ids, ages, new SingleReplicaPools(c, 3), c.lookups),
+                new LookupService(c.lookups, poolResolver, c.directory, "c"));
     }
 
     @Test

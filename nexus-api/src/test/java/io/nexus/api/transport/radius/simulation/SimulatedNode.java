@@ -12,8 +12,7 @@ import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
-import io.nexus.api.service.directory.PoolFinder;
-import io.nexus.api.service.directory.PoolGroupFinder;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.Lookups;
@@ -60,18 +59,17 @@ final class SimulatedNode {
         LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
         SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
         CommandIds ids = new CommandIds();
-        PoolFinder finder = new PoolFinder(directory, router, ids, nanoClock);
-        PoolGroupFinder groups = new PoolGroupFinder(directory.further(), finder, router, ids, nanoClock);
+        PoolResolver poolResolver = new PoolResolver(directory, directory.further(), router, ids, nanoClock);
         ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
         allocations = new AllocationService(new AllocationService.Ports(
-                finder, groups, new PoolGroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
-        lookups = new LookupService(lagging, groups, directory, LocalCluster.NODE);
-        pools = new PoolService(directory, finder, router, ids, ages, new SingleReplicaPools(view, 3), lagging);
+                poolResolver, new PoolGroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
+        lookups = new LookupService(lagging, poolResolver, directory, LocalCluster.NODE);
+        pools = new PoolService(directory, poolResolver, router, ids, ages, new SingleReplicaPools(view, 3), lagging);
         catalogue = new CatalogueServices(
-                new PoolGroupService(directory.further(), directory, ages, groups, router, ids),
+                new PoolGroupService(directory.further(), directory, ages, poolResolver, router, ids),
                 new IspService(directory.further(), ages, router, ids),
                 ages);
-        gateways = new BngReleaseService(directory, groups, finder, router, ids);
+        gateways = new BngReleaseService(directory, poolResolver, router, ids);
     }
 
     boolean isBehind() {
