@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** The files that pin one release. */
 record Fixtures(Path directory) {
     static List<Fixtures> all() throws IOException {
-        try (Stream<Path> releases = Files.list(Path.of("..", "fixtures"))) {
+        try (Stream<Path> releases = Files.list(Path.of("src", "test", "fixtures"))) {
             return releases.filter(Files::isDirectory)
                     .sorted()
                     .map(Fixtures::new)

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replicas of different releases must encode, decode and apply every released command identically. */
 class ReleasedCommandLogTest {
-    private static final Path FIXTURES = Path.of("..", "fixtures");
+    private static final Path FIXTURES = Path.of("../nexus-cli/src/test/fixtures");
     private static final int RESTART_INTERVAL = 7;
 
     static List<CommandLog> logs() throws IOException {
