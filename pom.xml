@@ -49,7 +49,7 @@
     <archunit.version>1.5.0</archunit.version>
     <swagger-parser.version>2.1.35</swagger-parser.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
-    <!-- benchmarks of the inner parts, profile jmh only; GPL 2 with Classpath Exception, never shipped -->
+    <!-- microbenchmarks, profile jmh only; GPL 2 with Classpath Exception, never shipped -->
     <jmh.version>1.37</jmh.version>
     <exec-plugin.version>3.5.0</exec-plugin.version>
     <!-- build; the newest that run on JDK 17 and Maven 3.8 -->
@@ -74,8 +74,12 @@
     <ratislab.excluded>**/ratislab/*</ratislab.excluded>
     <surefire.heap>2g</surefire.heap>
     <surefire.forks>1</surefire.forks>
-    <!-- Of each simulation; empty: what the test thinks is enough every day. -->
+    <slow.tests>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</slow.tests>
+    <surefire.excludesFile>${slow.tests}</surefire.excludesFile>
+    <!-- Seeds for each simulation. If empty, each test uses its own default. -->
     <nexus.seeds/>
+    <!-- Random command sequences that CommandSequenceProperties checks against its model. -->
+    <nexus.sequences>5000</nexus.sequences>
   </properties>
 
   <dependencyManagement>
@@ -146,12 +150,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <!-- Two at a time: most of what takes long waits for elections and closings, not for the cores. -->
+            <!-- The larger modules use two forks, because their long tests mostly wait for elections and shutdowns. -->
             <forkCount>${surefire.forks}</forkCount>
             <argLine>-Xmx${surefire.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
-            <systemPropertyVariables><nexus.seeds>${nexus.seeds}</nexus.seeds></systemPropertyVariables>
+            <systemPropertyVariables>
+              <nexus.seeds>${nexus.seeds}</nexus.seeds>
+              <nexus.sequences>${nexus.sequences}</nexus.sequences>
+            </systemPropertyVariables>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Properties.java</include>
@@ -201,7 +208,7 @@
   </build>
 
   <profiles>
-    <!-- The full gate: on unless -Pfast is given. -->
+    <!-- The format check, Error Prone and NullAway. Active unless another profile of this file is selected. -->
     <profile>
       <id>checks</id>
       <activation><activeByDefault>true</activeByDefault></activation>
@@ -264,7 +271,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The inner loop: mvn -Pfast ... ; no format check, no ErrorProne. -->
+    <!-- Builds without the format check and Error Prone. -->
     <profile>
       <id>fast</id>
     </profile>
@@ -353,15 +360,41 @@
         </plugins>
       </build>
     </profile>
-    <!-- Also what holds Ratis itself to what Nexus relies on: for another version of it. -->
+    <!-- Runs only the tests in .mvn/slow-tests.txt, and the command sequences with their full count. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <surefire.excludesFile/>
+        <nexus.sequences>100000</nexus.sequences>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includesFile>${slow.tests}</includesFile>
+              <includes combine.self="override"><include>**/CommandSequenceProperties.java</include></includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Runs all tests, and also those that pin the behaviour of Ratis itself. Use it when you upgrade Ratis. -->
     <profile>
       <id>ratislab</id>
-      <properties><ratislab.excluded>none</ratislab.excluded></properties>
+      <properties>
+        <surefire.excludesFile/>
+        <ratislab.excluded>none</ratislab.excluded>
+      </properties>
     </profile>
-    <!-- Ten thousand seeds of each simulation instead of some hundred. -->
+    <!-- Runs all tests, with 10,000 seeds for each simulation. -->
     <profile>
       <id>simulation</id>
-      <properties><nexus.seeds>10000</nexus.seeds></properties>
+      <properties>
+        <surefire.excludesFile/>
+        <nexus.seeds>10000</nexus.seeds>
+        <nexus.sequences>100000</nexus.sequences>
+      </properties>
     </profile>
   </profiles>
 </project>
