@@ -2,13 +2,11 @@ package io.nexus.api.mapping;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.DryRunResult;
-import io.nexus.api.service.Requests;
 import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.ReservationPeriod;
 import io.nexus.api.service.history.UnitView;
 import io.nexus.api.service.lookup.LookupService.Explained;
 import io.nexus.api.service.lookup.LookupService.WhoHad;
-import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.WhoHadResponse;
 import io.nexus.statemachine.command.Outcome;
@@ -20,17 +18,6 @@ public final class HistoryMapper {
     private static final HexFormat DUID = HexFormat.of();
 
     private HistoryMapper() {}
-
-    public static Requests.Foresee request(ExplainRequest request) {
-        return new Requests.Foresee(
-                request.getSubscriberId(),
-                request.getPoolId(),
-                request.getMac(),
-                request.getDuid(),
-                request.getIaid(),
-                request.getIp(),
-                request.getPrefixLength());
-    }
 
     /** Also what HTTP answers. */
     public static WhoHadResponse response(WhoHad past) {

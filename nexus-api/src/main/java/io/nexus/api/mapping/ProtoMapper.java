@@ -1,6 +1,5 @@
 package io.nexus.api.mapping;
 
-import io.nexus.api.error.Problem;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.LastValueCache;
 import io.nexus.api.service.Requests;
@@ -11,23 +10,18 @@ import io.nexus.api.service.lookup.LookupService.Found;
 import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.v1.AllocType;
-import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.Allocation;
-import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.Consistency;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
-import io.nexus.api.v1.RenewRequest;
 import io.nexus.api.v1.RenewResponse;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.util.HexFormat;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Between the messages of {@code nexus.v1} and what the services take and give. Pure. */
 public final class ProtoMapper {
@@ -41,61 +35,6 @@ public final class ProtoMapper {
     private ProtoMapper() {}
 
     /* --------------- requests --------------- */
-
-    public static Requests.Allocate request(AllocateRequest request) {
-        return new Requests.Allocate(
-                request.getSubscriberId(),
-                request.getPoolId(),
-                request.getMac(),
-                request.getDuid(),
-                request.getIaid(),
-                request.getIp(),
-                request.getTtlSeconds(),
-                type(request.getAllocType()),
-                request.getRequestId(),
-                request.getGatewayId(),
-                request.getCircuitId(),
-                request.getPrefixLength());
-    }
-
-    public static Requests.Confirm request(ConfirmRequest request) {
-        return new Requests.Confirm(
-                request.getSubscriberId(),
-                request.getPoolId(),
-                request.getIp(),
-                request.getDuid(),
-                request.getIaid(),
-                request.getTtlSeconds(),
-                type(request.getAllocType()),
-                request.getRequestId(),
-                request.getGatewayId(),
-                request.getCircuitId());
-    }
-
-    public static Requests.Renew request(RenewRequest request) {
-        return new Requests.Renew(
-                request.getSubscriberId(),
-                request.getPoolId(),
-                request.getDuid(),
-                request.getIaid(),
-                request.getTtlSeconds(),
-                request.getRequestId(),
-                request.getGeneration(),
-                request.getGatewayId(),
-                request.getCircuitId());
-    }
-
-    public static Requests.Release request(ReleaseRequest request) {
-        return new Requests.Release(
-                request.getSubscriberId(),
-                request.getPoolId(),
-                request.getIp(),
-                request.getDuid(),
-                request.getIaid(),
-                request.getRequestId(),
-                request.getGeneration(),
-                request.getGatewayId());
-    }
 
     public static Requests.NewPool request(PoolSpec spec) {
         return new Requests.NewPool(
@@ -115,18 +54,6 @@ public final class ProtoMapper {
 
     public static Requests.Freshness freshness(Consistency consistency) {
         return new Requests.Freshness(consistency.getToken(), consistency.getMaxStalenessMs(), consistency.getOwner());
-    }
-
-    private static io.nexus.statemachine.model.@Nullable AllocType type(AllocType type) {
-        return switch (type) {
-            case ALLOC_TYPE_UNSPECIFIED -> null;
-            case ALLOC_TYPE_SESSION -> io.nexus.statemachine.model.AllocType.SESSION;
-            case ALLOC_TYPE_STICKY -> io.nexus.statemachine.model.AllocType.STICKY;
-            case ALLOC_TYPE_PERMANENT -> io.nexus.statemachine.model.AllocType.PERMANENT;
-            case UNRECOGNIZED ->
-                throw Problem.field("alloc_type", "is not a type that this version knows")
-                        .exception();
-        };
     }
 
     /* --------------- answers --------------- */

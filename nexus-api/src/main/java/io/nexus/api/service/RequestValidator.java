@@ -76,6 +76,17 @@ public final class RequestValidator {
         return text.isEmpty() ? NONE : value("duid", Duids.parse(text));
     }
 
+    /** Returns null if the request names no type. */
+    public static @Nullable AllocType type(io.nexus.api.v1.AllocType type) {
+        return switch (type) {
+            case ALLOC_TYPE_UNSPECIFIED -> null;
+            case ALLOC_TYPE_SESSION -> AllocType.SESSION;
+            case ALLOC_TYPE_STICKY -> AllocType.STICKY;
+            case ALLOC_TYPE_PERMANENT -> AllocType.PERMANENT;
+            case UNRECOGNIZED -> throw wrong("alloc_type", "is not a type that this version knows");
+        };
+    }
+
     public static long ttl(long seconds, @Nullable AllocType type) {
         if (seconds < 0 || seconds > PoolRules.TTL_SECONDS_MAX) {
             throw wrong(
@@ -111,11 +122,11 @@ public final class RequestValidator {
     }
 
     /** A length that is asked for; 0: any. */
-    public static int length(long length) {
+    public static int length(int length) {
         if (length < 0 || length > Family.IPV6.bits()) {
-            throw wrong("prefix_length", "%d is not between 1 and %d", length, Family.IPV6.bits());
+            throw wrong("prefix_length", "must be between 1 and %d", Family.IPV6.bits());
         }
-        return (int) length;
+        return length;
     }
 
     /** Of a pool of addresses that are shorter than that. */

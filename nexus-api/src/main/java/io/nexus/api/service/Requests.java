@@ -1,7 +1,6 @@
 package io.nexus.api.service;
 
 import io.nexus.statemachine.model.AllocPolicy;
-import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.HoldPolicy;
 import java.util.List;
 import java.util.Map;
@@ -15,110 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Requests {
     private Requests() {}
-
-    /**
-     * An address or prefix for a subscriber.
-     *
-     * @param ip give exactly this one; empty: any
-     * @param ttlSeconds 0: the pool's default
-     * @param type null: a lease if a lease time applies, else permanent
-     * @param requestId empty: the request is not repeated
-     * @param gateway through which the subscriber is attached; empty: not known
-     * @param circuit on which it is; empty: not known
-     * @param prefixLength of a group's pools those of this length first; 0: in their order
-     */
-    public record Allocate(
-            String subscriber,
-            String poolId,
-            String mac,
-            String duid,
-            int iaid,
-            String ip,
-            long ttlSeconds,
-            @Nullable AllocType type,
-            String requestId,
-            String gateway,
-            String circuit,
-            long prefixLength) {
-        /** From nowhere in particular, of any length. */
-        public Allocate(
-                String subscriber,
-                String poolId,
-                String mac,
-                String duid,
-                int iaid,
-                String ip,
-                long ttlSeconds,
-                @Nullable AllocType type,
-                String requestId) {
-            this(subscriber, poolId, mac, duid, iaid, ip, ttlSeconds, type, requestId, "", "", 0);
-        }
-    }
-
-    /**
-     * Takes what was offered.
-     *
-     * @param ip only if it is this one; empty: whatever was offered
-     * @param ttlSeconds 0: the pool's default
-     * @param type null: a lease if a lease time applies, else permanent
-     * @param gateway through which the subscriber is attached now; empty: as it was
-     * @param circuit on which it is now; empty: as it was
-     */
-    public record Confirm(
-            String subscriber,
-            String poolId,
-            String ip,
-            String duid,
-            int iaid,
-            long ttlSeconds,
-            @Nullable AllocType type,
-            String requestId,
-            String gateway,
-            String circuit) {}
-
-    /**
-     * More time for a lease.
-     *
-     * @param generation only of this holding of the address; 0: whatever the identity holds in the pool
-     * @param gateway through which the subscriber is attached now; empty: as it was
-     * @param circuit on which it is now; empty: as it was
-     */
-    public record Renew(
-            String subscriber,
-            String poolId,
-            String duid,
-            int iaid,
-            long ttlSeconds,
-            String requestId,
-            long generation,
-            String gateway,
-            String circuit) {}
-
-    /**
-     * Would a subscriber be given something now?
-     *
-     * @param ip exactly this one; empty: any
-     * @param prefixLength as in an allocate
-     */
-    public record Foresee(
-            String subscriber, String poolId, String mac, String duid, int iaid, String ip, long prefixLength) {}
-
-    /**
-     * The end of what a subscriber holds in a pool.
-     *
-     * @param ip only this one; empty: whatever the identity holds in the pool
-     * @param generation only of this holding of the address; 0: whatever the identity holds in the pool
-     * @param gateway not if it is used at another gateway by now; empty: wherever
-     */
-    public record Release(
-            String subscriber,
-            String poolId,
-            String ip,
-            String duid,
-            int iaid,
-            String requestId,
-            long generation,
-            String gateway) {}
 
     /**
      * An address or prefix that only one gets; exactly one of subscriber, mac and duid says who.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.v1.RenewRequest;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.ReleaseGateway;
 import io.nexus.statemachine.model.Attachment;
@@ -94,7 +95,12 @@ final class GatewayServiceTest {
                     .join();
         }
         for (int iaid = 1; iaid <= 2; iaid++) {
-            Requests.Renew renew = new Requests.Renew("jane", "p", "07", iaid, 0, "exchange-1", 0, "bng-2", "");
+            RenewRequest renew = AllocationRequests.renew("jane", "p")
+                    .setDuid("07")
+                    .setIaid(iaid)
+                    .setRequestId("exchange-1")
+                    .setGatewayId("bng-2")
+                    .build();
             cluster.allocations.renew(renew, LocalCluster.deadline()).join();
         }
         assertThat(cluster.gateways

@@ -8,6 +8,8 @@ import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.PoolGroupReader;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.command.CatalogueCommand.CreateGroup;
@@ -161,11 +163,13 @@ public final class GroupFixture {
         return found;
     }
 
-    public static Requests.Allocate ask(String subscriber, String pool) {
-        return new Requests.Allocate(subscriber, pool, "", "", 0, "", 0, null, "");
+    public static AllocateRequest ask(String subscriber, String pool) {
+        return AllocationRequests.allocate(subscriber, pool).build();
     }
 
-    public static Requests.Release release(String subscriber, String pool, String requestId) {
-        return new Requests.Release(subscriber, pool, "", "", 0, requestId, 0, "");
+    public static ReleaseRequest release(String subscriber, String pool, String requestId) {
+        return AllocationRequests.release(subscriber, pool)
+                .setRequestId(requestId)
+                .build();
     }
 }

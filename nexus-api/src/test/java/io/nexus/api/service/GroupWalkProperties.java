@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
@@ -109,7 +110,11 @@ final class GroupWalkProperties {
                         GroupFixture.release(subscriber, "g", random.nextBoolean() ? "" : "r" + random.nextInt(3)), 0));
             case 1 -> calls.add(nexus.allocations.offer(GroupFixture.ask(subscriber, "g"), 0));
             case 2 ->
-                calls.add(nexus.allocations.renew(new Requests.Renew(subscriber, "g", "", 0, 60, "", 0, "", ""), 0));
+                calls.add(nexus.allocations.renew(
+                        AllocationRequests.renew(subscriber, "g")
+                                .setTtlSeconds(60)
+                                .build(),
+                        0));
             default ->
                 calls.add(nexus.allocations
                         .allocate(ask(subscriber, random), 0)
@@ -118,9 +123,11 @@ final class GroupWalkProperties {
     }
 
     /** Some are repeated under their name, as after an answer that was lost. */
-    private static Requests.Allocate ask(String subscriber, SplittableRandom random) {
+    private static AllocateRequest ask(String subscriber, SplittableRandom random) {
         String requestId = random.nextBoolean() ? "" : "a" + random.nextInt(4);
-        return new Requests.Allocate(subscriber, "g", "", "", 0, "", 0, null, requestId);
+        return AllocationRequests.allocate(subscriber, "g")
+                .setRequestId(requestId)
+                .build();
     }
 
     private static void assertOneSeat(List<Allocation> allocated) {

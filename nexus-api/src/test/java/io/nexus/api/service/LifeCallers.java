@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.LifeTruth.Has;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +78,8 @@ final class LifeCallers {
         boolean wasEnding = line.ending > 0;
         boolean isThere = pool.isThere;
         int poolBefore = pool.ends;
-        Requests.Allocate request = new Requests.Allocate(subscriber, poolId, "", "", 0, "", 0, null, "");
+        AllocateRequest request =
+                AllocationRequests.allocate(subscriber, poolId).build();
         return note("allocate", node.allocations.allocate(request, Long.MAX_VALUE))
                 .whenComplete((granted, failure) -> {
                     if (granted != null && line.ends == before && !wasEnding) {
@@ -103,7 +106,7 @@ final class LifeCallers {
         line.told = null;
         line.ends++;
         line.ending++;
-        Requests.Release request = new Requests.Release(subscriber, poolId, "", "", 0, "", 0, "");
+        ReleaseRequest request = AllocationRequests.release(subscriber, poolId).build();
         return note("release", node.allocations.release(request, Long.MAX_VALUE))
                 .whenComplete((done, failure) -> {
                     // Who is told to come again still wants it: the command may be decided again, and be right then.

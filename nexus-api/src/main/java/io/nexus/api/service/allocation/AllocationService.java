@@ -15,7 +15,6 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.MultiSegmentChange;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.Requests;
 import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.Lookups;
@@ -23,14 +22,14 @@ import io.nexus.api.service.lookup.PoolGroupLookups;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.SubscriberResolver;
 import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ConfirmRequest;
+import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.api.v1.RenewRequest;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Allocation;
-import io.nexus.statemachine.model.Attachment;
-import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
-import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,16 +38,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Allocate, offer and confirm, renew, release and decline. Thread-safe, never blocks; futures fail with {@link ProblemException} and complete on a
- * thread of the router or an event loop. Deadlines are of {@link System#nanoTime}. {@link Idempotency#of} explains
- * {@code retryAgeMillis}.
+ * thread of the router or an event loop. Deadlines are of {@link System#nanoTime}.
  */
 public final class AllocationService {
     /** Stands for all pools that this node does not know: ids that callers make up must not fill the labels. */
@@ -67,7 +63,7 @@ public final class AllocationService {
     private final CommandIds ids;
     private final PoolGroupLookups lookups;
     private final SubscriberResolver resolver;
-
+    private final PoolGroupAccess groupAccess;
     private final PoolGroupCalls groupCalls;
     private final DryRunService outlooks;
     private final LineLeaseService lineLeases;
@@ -77,16 +73,15 @@ public final class AllocationService {
         this.router = ports.router;
         this.pins = new TargetPins(router);
         this.poolResolver = ports.poolResolver;
-
         this.ids = ports.ids;
         this.commands = new PoolCommands(poolResolver, ports.router, ids);
         this.lookups = new PoolGroupLookups(ports.lookups, poolResolver);
         this.resolver = new SubscriberResolver(ports.lookups, poolResolver);
-        PoolGroupAccess groupPorts = new PoolGroupAccess(poolResolver, commands, ports.router, ids, ports.groupReader);
-        this.groupCalls = new PoolGroupCalls(groupPorts);
-        this.outlooks = new DryRunService(groupPorts, resolver);
+        this.groupAccess = new PoolGroupAccess(poolResolver, commands, ports.router, ids, ports.groupReader);
+        this.groupCalls = new PoolGroupCalls(groupAccess);
+        this.outlooks = new DryRunService(groupAccess, resolver);
         this.meters = ports.meters;
-        this.lineLeases = new LineLeaseService(groupPorts, groupCalls, meters, this::measure);
+        this.lineLeases = new LineLeaseService(groupAccess, meters, this::measure);
     }
 
     /** The leases of RADIUS logins. */
@@ -115,6 +110,10 @@ public final class AllocationService {
      * @param created false: the identity held it already
      */
     public record Granted(AllocationView holding, boolean created, Token token) {
+        static Granted of(PoolCommands.Done done) {
+            return new Granted(one(done), done.outcome().changed(), done.token());
+        }
+
         private Granted requestedAs(String subscriber) {
             return new Granted(holding.requestedAs(subscriber), created, token);
         }
@@ -142,231 +141,98 @@ public final class AllocationService {
         }
     }
 
-    public CompletableFuture<Granted> allocate(Requests.Allocate request, long deadlineNanos) {
-        return allocate(request, 0, deadlineNanos);
+    public CompletableFuture<Granted> allocate(AllocateRequest request, long deadlineNanos) {
+        return allocate(request, false, deadlineNanos);
     }
 
-    public CompletableFuture<Granted> allocate(Requests.Allocate request, long retryAgeMillis, long deadlineNanos) {
-        long ttl = request.ttlSeconds();
-        return give(request, false, () -> RequestValidator.ttl(ttl, request.type()), retryAgeMillis, deadlineNanos);
+    /** Allocates an address that expires unless it is confirmed. The request's TTL is the lifetime of the offer. */
+    public CompletableFuture<Granted> offer(AllocateRequest request, long deadlineNanos) {
+        return allocate(request, true, deadlineNanos);
     }
 
-    /** Gives something that ends by itself unless it is confirmed; the request's time is that of the offer. */
-    public CompletableFuture<Granted> offer(Requests.Allocate request, long deadlineNanos) {
-        return offer(request, 0, deadlineNanos);
-    }
-
-    public CompletableFuture<Granted> offer(Requests.Allocate request, long retryAgeMillis, long deadlineNanos) {
-        long ttl = request.ttlSeconds();
-        return give(request, true, () -> RequestValidator.offerTtl(ttl, request.type()), retryAgeMillis, deadlineNanos);
-    }
-
-    private CompletableFuture<Granted> give(
-            Requests.Allocate request,
-            boolean isOffer,
-            LongSupplier checkedTtl,
-            long retryAgeMillis,
-            long deadlineNanos) {
+    private CompletableFuture<Granted> allocate(AllocateRequest request, boolean isOffer, long deadlineNanos) {
         long startNanos = System.nanoTime();
-        return guarded(() -> {
-                    Identity given = identity(request.subscriber(), request.duid(), request.iaid());
-                    String poolId = RequestValidator.pool("pool_id", request.poolId());
-                    byte[] mac = RequestValidator.mac(request.mac());
-                    long ttl = checkedTtl.getAsLong();
-                    Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
-                    int length = RequestValidator.length(request.prefixLength());
-                    Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
-                    String kind = isOffer ? "offer" : "allocate";
-                    return resolver.forAllocation(given, poolId, request.ip(), deadlineNanos)
-                            .thenCompose(owner -> poolResolver
-                                    .resolveGroup(poolId, deadlineNanos)
-                                    .thenCompose(group -> {
-                                        // A home's receipts are not tied to a group, so the id must tell groups and
-                                        // identities apart.
-                                        long commandId = group.isPresent() && idempotency.hasReceipts(router)
-                                                ? ids.ofHolding(kind, poolId, given, idempotency.requestId())
-                                                : ids.of(kind, given.subscriber(), idempotency.requestId());
-                                        AllocationSpec wish = new AllocationSpec(
-                                                owner,
-                                                mac,
-                                                request.ip(),
-                                                request.type(),
-                                                ttl,
-                                                isOffer,
-                                                attachment,
-                                                length,
-                                                commandId,
-                                                idempotency,
-                                                null);
-                                        return group.isPresent()
-                                                ? groupCalls.give(group.get(), wish, deadlineNanos)
-                                                : give(poolId, wish, deadlineNanos);
-                                    }));
-                })
-                .thenApply(granted -> granted.requestedAs(request.subscriber()))
-                .whenComplete((granted, thrown) -> measure(request.poolId(), startNanos, granted, thrown));
+        return guarded(() -> allocate(AllocationSpec.of(request, isOffer, router.featureLevel()), deadlineNanos))
+                .thenApply(granted -> granted.requestedAs(request.getSubscriberId()))
+                .whenComplete((granted, thrown) -> measure(request.getPoolId(), startNanos, granted, thrown));
     }
 
-    private CompletableFuture<Granted> give(String poolId, AllocationSpec wish, long deadlineNanos) {
-        return commands.submit(poolId, wish.commandId(), wish.idempotency(), wish::command, deadlineNanos)
-                .thenApply(done -> new Granted(one(done), done.outcome().changed(), done.token()));
+    private CompletableFuture<Granted> allocate(AllocationSpec spec, long deadlineNanos) {
+        return resolver.forAllocation(spec.holder(), spec.poolId(), spec.ip(), deadlineNanos)
+                .thenCompose(holder -> poolResolver
+                        .resolveGroup(spec.poolId(), deadlineNanos)
+                        .thenCompose(group -> {
+                            long commandId = commandId(spec, group.isPresent());
+                            AllocationSpec resolved = spec.withHolder(holder);
+                            return group.isPresent()
+                                    ? PoolGroupAllocator.allocate(
+                                            groupAccess, group.get(), resolved, commandId, deadlineNanos)
+                                    : commands.submit(
+                                                    spec.poolId(),
+                                                    commandId,
+                                                    spec.idempotency(),
+                                                    resolved::command,
+                                                    deadlineNanos)
+                                            .thenApply(Granted::of);
+                        }));
     }
 
-    public CompletableFuture<Renewed> confirm(Requests.Confirm request, long deadlineNanos) {
-        return confirm(request, 0, deadlineNanos);
+    /** A home segment keeps one set of receipts for all its pool groups, so their ids cover the group and identity. */
+    private long commandId(AllocationSpec spec, boolean isPoolGroup) {
+        String requestId = spec.idempotency().requestId();
+        return isPoolGroup && spec.idempotency().hasReceipts(router)
+                ? ids.ofHolding(spec.kind(), spec.poolId(), spec.holder(), requestId)
+                : ids.of(spec.kind(), spec.holder().subscriber(), requestId);
     }
 
-    public CompletableFuture<Renewed> confirm(Requests.Confirm request, long retryAgeMillis, long deadlineNanos) {
-        return guarded(() -> {
-            Identity given = identity(request.subscriber(), request.duid(), request.iaid());
-            String poolId = RequestValidator.pool("pool_id", request.poolId());
-            long ttl = RequestValidator.ttl(request.ttlSeconds(), request.type());
-            Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
-            Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
-            long commandId = ids.ofHolding("confirm", poolId, given, idempotency.requestId());
-            return update(
-                    given,
-                    poolId,
-                    deadlineNanos,
-                    (owner, group) -> group.isPresent()
-                            ? groupCalls.confirm(
-                                    group.get(), owner, request, renewalIds(idempotency, commandId), deadlineNanos)
-                            : renewed(
-                                    poolId,
-                                    commandId,
-                                    idempotency,
-                                    pool -> new Command.Confirm(
-                                            pool.instance(),
-                                            owner,
-                                            RequestValidator.requested(request.ip(), pool.spec()),
-                                            request.type(),
-                                            ttl,
-                                            attachment),
-                                    deadlineNanos));
-        });
+    public CompletableFuture<Renewed> confirm(ConfirmRequest request, long deadlineNanos) {
+        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), deadlineNanos));
     }
 
-    public CompletableFuture<Renewed> renew(Requests.Renew request, long deadlineNanos) {
-        return renew(request, 0, deadlineNanos);
+    public CompletableFuture<Renewed> renew(RenewRequest request, long deadlineNanos) {
+        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), deadlineNanos));
     }
 
-    public CompletableFuture<Renewed> renew(Requests.Renew request, long retryAgeMillis, long deadlineNanos) {
-        return guarded(() -> {
-            Identity given = identity(request.subscriber(), request.duid(), request.iaid());
-            String poolId = RequestValidator.pool("pool_id", request.poolId());
-            long ttl = RequestValidator.ttl(request.ttlSeconds(), null);
-            int generation = RequestValidator.generation(request.generation());
-            Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
-            Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
-            long commandId = ids.ofHolding("renew", poolId, given, idempotency.requestId());
-            return update(
-                    given,
-                    poolId,
-                    deadlineNanos,
-                    (owner, group) -> group.isPresent()
-                            ? groupCalls.renew(
-                                    group.get(), owner, request, renewalIds(idempotency, commandId), deadlineNanos)
-                            : renewed(
-                                    poolId,
-                                    commandId,
-                                    idempotency,
-                                    pool -> new Command.Renew(pool.instance(), owner, ttl, generation, attachment),
-                                    deadlineNanos));
-        });
-    }
-
-    /** Command ids derive from the caller's spelling of the identity, because a retry may resolve to another one. */
-    private Identity identity(String subscriber, String duid, int iaid) {
-        return RequestValidator.identity(subscriber, duid, iaid, router.featureLevel());
-    }
-
-    /** Runs a confirm or a renewal with the stored identity and, if the id names one, the pool group. */
-    private CompletableFuture<Renewed> update(
-            Identity given,
-            String poolId,
-            long deadlineNanos,
-            BiFunction<Identity, Optional<GroupEntry>, CompletableFuture<Renewed>> write) {
-        return resolver.forUpdate(given, poolId, deadlineNanos)
-                .thenCompose(owner -> poolResolver
+    private CompletableFuture<Renewed> renew(RenewalSpec spec, long deadlineNanos) {
+        String poolId = spec.poolId();
+        Idempotency idempotency = spec.idempotency();
+        long commandId = ids.ofHolding(spec.kind(), poolId, spec.identity(), idempotency.requestId());
+        return resolver.forUpdate(spec.identity(), poolId, deadlineNanos)
+                .thenCompose(holder -> poolResolver
                         .resolveGroup(poolId, deadlineNanos)
-                        .thenCompose(group -> write.apply(owner, group)))
-                .thenApply(renewed -> renewed.requestedAs(given.subscriber()));
+                        .thenCompose(group -> group.isPresent()
+                                ? groupCalls.renew(group.get(), holder, spec, commandId, deadlineNanos)
+                                : commands.submitOnce(
+                                        poolId,
+                                        commandId,
+                                        idempotency,
+                                        pool -> spec.command(pool, holder, 0),
+                                        deadlineNanos)))
+                .thenApply(done -> new Renewed(one(done), done.token())
+                        .requestedAs(spec.identity().subscriber()));
     }
 
-    private static PoolGroupCalls.Ids renewalIds(Idempotency idempotency, long commandId) {
-        return new PoolGroupCalls.Ids(idempotency, commandId, CommandIds.after(commandId), false);
+    public CompletableFuture<Released> release(ReleaseRequest request, long deadlineNanos) {
+        return guarded(() -> release(ReleaseSpec.of(request, false, router.featureLevel()), deadlineNanos));
     }
 
-    private CompletableFuture<Renewed> renewed(
-            String poolId,
-            long commandId,
-            Idempotency idempotency,
-            Function<PoolEntry, Command> command,
-            long deadlineNanos) {
-        return commands.submitOnce(poolId, commandId, idempotency, command, deadlineNanos)
-                .thenApply(done -> new Renewed(one(done), done.token()));
+    public CompletableFuture<Released> decline(ReleaseRequest request, long deadlineNanos) {
+        return guarded(() -> release(ReleaseSpec.of(request, true, router.featureLevel()), deadlineNanos));
     }
 
-    public CompletableFuture<Released> release(Requests.Release request, long deadlineNanos) {
-        return release(request, 0, deadlineNanos);
-    }
-
-    public CompletableFuture<Released> release(Requests.Release request, long retryAgeMillis, long deadlineNanos) {
-        return end(request, false, retryAgeMillis, deadlineNanos);
-    }
-
-    public CompletableFuture<Released> decline(Requests.Release request, long deadlineNanos) {
-        return decline(request, 0, deadlineNanos);
-    }
-
-    public CompletableFuture<Released> decline(Requests.Release request, long retryAgeMillis, long deadlineNanos) {
-        return end(request, true, retryAgeMillis, deadlineNanos);
-    }
-
-    private CompletableFuture<Released> end(
-            Requests.Release request, boolean isDecline, long retryAgeMillis, long deadlineNanos) {
-        return guarded(() -> {
-            Identity given = identity(request.subscriber(), request.duid(), request.iaid());
-            String poolId = RequestValidator.pool("pool_id", request.poolId());
-            int generation = RequestValidator.generation(request.generation());
-            String gateway = RequestValidator.gateway(request.gateway());
-            Idempotency idempotency = Idempotency.of(request.requestId(), retryAgeMillis);
-            String requestId = idempotency.requestId();
-            String kind = isDecline ? "decline" : "release";
-            long commandId = ids.of(kind, given.subscriber(), requestId);
-
-            Function<Identity, CompletableFuture<Released>> release = owner -> poolResolver
-                    .resolveGroup(poolId, deadlineNanos)
-                    .thenCompose(group -> group.isPresent()
-                            ? groupCalls.end(
-                                    group.get(),
-                                    owner,
-                                    request,
-                                    isDecline,
-                                    new PoolGroupCalls.Ids(
-                                            idempotency,
-                                            commandId,
-                                            ids.of("seat to " + kind, given.subscriber(), requestId),
-                                            true),
-                                    deadlineNanos)
-                            : commands.submit(
-                                            poolId,
-                                            commandId,
-                                            idempotency,
-                                            pool -> ending(pool, owner, request.ip(), generation, gateway, isDecline),
-                                            deadlineNanos)
-                                    .thenApply(done -> new Released(all(done), done.token())));
-            return resolver.release(given, poolId, release, deadlineNanos)
-                    .thenApply(released -> released.requestedAs(given.subscriber()));
-        });
-    }
-
-    private static Command ending(
-            PoolEntry pool, Identity owner, String ip, int generation, String gateway, boolean isDecline) {
-        Prefix prefix = RequestValidator.requested(ip, pool.spec());
-        return isDecline
-                ? new Command.Decline(pool.instance(), owner, prefix, generation, gateway)
-                : new Command.Release(pool.instance(), owner, prefix, generation, gateway);
+    private CompletableFuture<Released> release(ReleaseSpec spec, long deadlineNanos) {
+        String poolId = spec.poolId();
+        String subscriber = spec.identity().subscriber();
+        Idempotency idempotency = spec.idempotency();
+        long commandId = ids.of(spec.kind(), subscriber, idempotency.requestId());
+        Function<Identity, CompletableFuture<PoolCommands.Done>> release = holder -> poolResolver
+                .resolveGroup(poolId, deadlineNanos)
+                .thenCompose(group -> group.isPresent()
+                        ? groupCalls.release(group.get(), holder, spec, commandId, deadlineNanos)
+                        : commands.submit(
+                                poolId, commandId, idempotency, pool -> spec.command(pool, holder, 0), deadlineNanos));
+        return resolver.release(spec.identity(), poolId, release, deadlineNanos)
+                .thenApply(done -> new Released(all(done), done.token()).requestedAs(subscriber));
     }
 
     /**
@@ -376,11 +242,6 @@ public final class AllocationService {
      * @param poolId only in this pool; null: in all
      * @return IPv4 before IPv6, newest first
      */
-    public CompletableFuture<List<Renewed>> renewAll(
-            String subscriber, @Nullable String poolId, long ttlSeconds, long deadlineNanos) {
-        return renewAll(subscriber, poolId, ttlSeconds, Idempotency.NONE, deadlineNanos);
-    }
-
     public CompletableFuture<List<Renewed>> renewAll(
             String subscriber, @Nullable String poolId, long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
@@ -406,10 +267,6 @@ public final class AllocationService {
      *
      * @param poolId only in this pool; null: in all
      */
-    public CompletableFuture<Released> releaseAll(String subscriber, @Nullable String poolId, long deadlineNanos) {
-        return releaseAll(subscriber, poolId, Idempotency.NONE, deadlineNanos);
-    }
-
     public CompletableFuture<Released> releaseAll(
             String subscriber, @Nullable String poolId, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> held("release all", subscriber, poolId, all -> all, idempotency, deadlineNanos)

@@ -2,6 +2,7 @@ package io.nexus.api.service.allocation;
 
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SeatCommand.GroupView;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
@@ -16,16 +17,20 @@ import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an allocate or an offer wants, checked but for the address, and the commands that say so.
+ * A validated allocate or offer request, and the factory for its commands. The address and the prefix length depend on
+ * the pool, so they are checked against it when a command is built.
  *
- * @param ip exactly this address; empty: any
- * @param prefixLength a wish, which chooses among the pools of a group; 0: none
- * @param commandId name of the command that decides
- * @param login the RADIUS login that each step is checked against and recorded for; null for an API call
+ * @param poolId the id of a pool or a pool group
+ * @param ip the requested address; empty for any
+ * @param type null selects a lease if a lease time applies, and a permanent allocation otherwise
+ * @param ttlSeconds the lease time, or the lifetime of an offer; 0 for the pool's default
+ * @param prefixLength a hint that orders the pools of a pool group; 0 for none
+ * @param login the RADIUS login that each command is checked against and recorded for; null for an API call
  */
 @SuppressWarnings("ArrayRecordComponent")
 record AllocationSpec(
-        Identity owner,
+        Identity holder,
+        String poolId,
         byte[] mac,
         String ip,
         @Nullable AllocType type,
@@ -33,14 +38,83 @@ record AllocationSpec(
         boolean isOffer,
         Attachment attachment,
         int prefixLength,
-        long commandId,
         Idempotency idempotency,
         @Nullable LoginAttempt login) {
-    /** An offer in another segment than the home stands so long until its claim is decided and confirmed. */
-    private static final long UNCLAIMED_SECONDS = 30;
+    /** Lifetime of a provisional offer, within which the home segment must record the claim and the pool confirm it. */
+    private static final long PROVISIONAL_OFFER_SECONDS = 30;
 
-    boolean isOfAnyAddress() {
+    /** Throws a {@code ProblemException} for the first invalid field. Clients can observe the order of the checks. */
+    static AllocationSpec of(AllocateRequest request, boolean isOffer, int featureLevel) {
+        AllocType type = RequestValidator.type(request.getAllocType());
+        long ttl = request.getTtlSeconds();
+        return new AllocationSpec(
+                RequestValidator.identity(
+                        request.getSubscriberId(), request.getDuid(), request.getIaid(), featureLevel),
+                RequestValidator.pool("pool_id", request.getPoolId()),
+                RequestValidator.mac(request.getMac()),
+                request.getIp(),
+                type,
+                isOffer ? RequestValidator.offerTtl(ttl, type) : RequestValidator.ttl(ttl, type),
+                isOffer,
+                RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
+                RequestValidator.length(request.getPrefixLength()),
+                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                null);
+    }
+
+    /** Returns the same request for the stored spelling of the subscriber id. */
+    AllocationSpec withHolder(Identity stored) {
+        return new AllocationSpec(
+                stored, poolId, mac, ip, type, ttlSeconds, isOffer, attachment, prefixLength, idempotency, login);
+    }
+
+    /** The kind of request. It is hashed into the command id, so it must never change. */
+    String kind() {
+        return isOffer ? "offer" : "allocate";
+    }
+
+    boolean acceptsAnyAddress() {
         return ip.isEmpty();
+    }
+
+    /** Builds the command for a request that names a pool and not a pool group. */
+    Command command(PoolEntry pool) {
+        return forLogin(
+                isOffer
+                        ? new Command.Offer(pool.instance(), holder, mac, requested(pool), ttlSeconds, attachment)
+                        : new Command.Allocate(
+                                pool.instance(), holder, mac, requested(pool), type, ttlSeconds, attachment));
+    }
+
+    /** Builds the command that returns the holder's binding, or else allocates in a pool of the home segment. */
+    Command allocateInHome(GroupView group, PoolEntry target) {
+        return homeCommand(group, target.instance(), target);
+    }
+
+    /**
+     * Builds the command that returns the holder's binding and allocates no new address.
+     *
+     * @param pool the pool that the requested address is checked against
+     */
+    Command findBinding(GroupView group, PoolEntry pool) {
+        return homeCommand(group, 0, pool);
+    }
+
+    /** Builds a short-lived offer in a pool outside the home segment. The caller then claims it in the home segment. */
+    Command provisionalOffer(PoolEntry pool) {
+        return forLogin(new Command.Offer(
+                pool.instance(), holder, mac, requested(pool), PROVISIONAL_OFFER_SECONDS, attachment));
+    }
+
+    /** Builds the command that confirms and extends a claimed allocation; see {@link KeepSeat}. */
+    Command confirmClaim(PoolEntry pool, int generation, boolean mayReturn, long returnId) {
+        return forLogin(new KeepSeat(
+                pool.instance(), generation, mayReturn, returnId, isOffer, holder, mac, type, ttlSeconds, attachment));
+    }
+
+    private Command homeCommand(GroupView group, int target, PoolEntry pool) {
+        return forLogin(
+                new TakeSeat(group, target, isOffer, holder, mac, requested(pool), type, ttlSeconds, attachment));
     }
 
     private @Nullable Prefix requested(PoolEntry pool) {
@@ -48,41 +122,7 @@ record AllocationSpec(
         return RequestValidator.requested(ip, pool.spec());
     }
 
-    /** Of a pool by itself. */
-    Command command(PoolEntry pool) {
-        return forLogin(
-                isOffer
-                        ? new Command.Offer(pool.instance(), owner, mac, requested(pool), ttlSeconds, attachment)
-                        : new Command.Allocate(
-                                pool.instance(), owner, mac, requested(pool), type, ttlSeconds, attachment));
-    }
-
-    private Command forLogin(Command step) {
-        return login == null ? step : new SessionCommand.Login(step, login);
-    }
-
-    /** In a pool of the group's home. */
-    Command take(GroupView group, PoolEntry target) {
-        return seat(group, target.instance(), target);
-    }
-
-    /** What there is in the home, and nothing new; an address that is asked for is of another pool. */
-    Command look(GroupView group, PoolEntry other) {
-        return seat(group, 0, other);
-    }
-
-    private Command seat(GroupView group, int target, PoolEntry asked) {
-        return forLogin(
-                new TakeSeat(group, target, isOffer, owner, mac, requested(asked), type, ttlSeconds, attachment));
-    }
-
-    /** In a pool of another segment, to be claimed. */
-    Command unclaimed(PoolEntry pool) {
-        return forLogin(new Command.Offer(pool.instance(), owner, mac, requested(pool), UNCLAIMED_SECONDS, attachment));
-    }
-
-    Command keep(PoolEntry pool, int generation, boolean mayReturn, long returnId) {
-        return forLogin(new KeepSeat(
-                pool.instance(), generation, mayReturn, returnId, isOffer, owner, mac, type, ttlSeconds, attachment));
+    private Command forLogin(Command command) {
+        return login == null ? command : new SessionCommand.Login(command, login);
     }
 }

@@ -4,9 +4,9 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.Requests;
 import io.nexus.api.service.lookup.SubscriberResolver;
 import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.api.v1.ExplainRequest;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome.Foreseen;
 import io.nexus.statemachine.model.Identity;
@@ -35,16 +35,16 @@ public final class DryRunService {
     }
 
     /** One for each pool of a group, in the order in which an allocate asks them; of a pool one. */
-    public CompletableFuture<List<DryRunResult>> foresee(Requests.Foresee request, long deadlineNanos) {
+    public CompletableFuture<List<DryRunResult>> foresee(ExplainRequest request, long deadlineNanos) {
         return Futures.guarded(() -> {
             Identity given = RequestValidator.identity(
-                    request.subscriber(),
-                    request.duid(),
-                    request.iaid(),
+                    request.getSubscriberId(),
+                    request.getDuid(),
+                    request.getIaid(),
                     ports.router().featureLevel());
-            String poolId = RequestValidator.pool("pool_id", request.poolId());
-            byte[] mac = RequestValidator.mac(request.mac());
-            int length = RequestValidator.length(request.prefixLength());
+            String poolId = RequestValidator.pool("pool_id", request.getPoolId());
+            byte[] mac = RequestValidator.mac(request.getMac());
+            int length = RequestValidator.length(request.getPrefixLength());
             return ports.poolResolver()
                     .resolveGroup(poolId, deadlineNanos)
                     .thenCompose(group -> group.isEmpty()
@@ -52,9 +52,9 @@ public final class DryRunService {
                                     .resolvePool("pool_id", poolId, deadlineNanos)
                                     .thenApply(List::of)
                             : ports.resolve(group.get(), deadlineNanos)
-                                    .thenApply(found -> found.candidates(request.ip(), length)))
-                    .thenCompose(pools -> resolver.forAllocation(given, poolId, request.ip(), deadlineNanos)
-                            .thenCompose(owner -> each(pools, owner, mac, request.ip(), deadlineNanos)));
+                                    .thenApply(found -> found.candidates(request.getIp(), length)))
+                    .thenCompose(pools -> resolver.forAllocation(given, poolId, request.getIp(), deadlineNanos)
+                            .thenCompose(owner -> each(pools, owner, mac, request.getIp(), deadlineNanos)));
         });
     }
 

@@ -4,7 +4,6 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
@@ -44,7 +43,6 @@ public final class LineLeaseService {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final PoolGroupAccess ports;
-    private final PoolGroupCalls groupCalls;
     private final Meters meters;
     private final AllocationMeter allocationMeter;
 
@@ -53,9 +51,8 @@ public final class LineLeaseService {
         void measure(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown);
     }
 
-    LineLeaseService(PoolGroupAccess ports, PoolGroupCalls groupCalls, Meters meters, AllocationMeter allocationMeter) {
+    LineLeaseService(PoolGroupAccess ports, Meters meters, AllocationMeter allocationMeter) {
         this.ports = ports;
-        this.groupCalls = groupCalls;
         this.meters = meters;
         this.allocationMeter = allocationMeter;
     }
@@ -117,8 +114,9 @@ public final class LineLeaseService {
     private CompletableFuture<Granted> login(
             Request request, Optional<GroupEntry> group, Iterator<Identity> identities, long deadlineNanos) {
         Identity owner = identities.next();
-        AllocationSpec wish = new AllocationSpec(
+        AllocationSpec spec = new AllocationSpec(
                 owner,
+                request.poolId,
                 RequestValidator.mac(request.mac),
                 request.ip,
                 null,
@@ -126,17 +124,14 @@ public final class LineLeaseService {
                 false,
                 request.attachment,
                 0,
-                ports.ids().next(),
                 Idempotency.NONE,
                 request.attempt);
+        long commandId = ports.ids().next();
         CompletableFuture<Granted> granted = group.isPresent()
-                ? groupCalls.give(group.get(), wish, deadlineNanos)
+                ? PoolGroupAllocator.allocate(ports, group.get(), spec, commandId, deadlineNanos)
                 : ports.commands()
-                        .submit(request.poolId, wish.commandId(), wish::command, deadlineNanos)
-                        .thenApply(done -> new Granted(
-                                new AllocationView(done.outcome().allocations().get(0), done.pool()),
-                                done.outcome().changed(),
-                                done.token()));
+                        .submit(request.poolId, commandId, spec::command, deadlineNanos)
+                        .thenApply(Granted::of);
         return Futures.either(granted, CompletableFuture::completedFuture, problem -> {
             if (problem.reason() != Reason.VERSION_MISMATCH) {
                 throw problem.exception();

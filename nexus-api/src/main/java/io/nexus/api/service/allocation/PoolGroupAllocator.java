@@ -47,7 +47,7 @@ final class PoolGroupAllocator {
     private static final long SKIPPED = 1;
 
     private final PoolGroupAccess ports;
-    private final AllocationSpec wish;
+    private final AllocationSpec spec;
     private final long deadlineNanos;
     private Found group;
     private List<PoolEntry> pools;
@@ -67,27 +67,28 @@ final class PoolGroupAllocator {
     /** The allocation in another segment that the home has named under the current command id. */
     private SeatCommand.@Nullable Holding pinned;
 
-    private PoolGroupAllocator(PoolGroupAccess ports, Found group, AllocationSpec wish, long deadlineNanos) {
+    private PoolGroupAllocator(
+            PoolGroupAccess ports, Found group, AllocationSpec spec, long commandId, long deadlineNanos) {
         this.ports = ports;
         this.group = group;
         this.pools = List.of();
-        this.wish = wish;
+        this.spec = spec;
         this.deadlineNanos = deadlineNanos;
-        this.pins = wish.idempotency().hasReceipts(ports.router());
-        this.commandId = wish.commandId();
+        this.pins = spec.idempotency().hasReceipts(ports.router());
+        this.commandId = commandId;
     }
 
-    static CompletableFuture<Granted> start(
-            PoolGroupAccess ports, GroupEntry group, AllocationSpec wish, long deadlineNanos) {
+    static CompletableFuture<Granted> allocate(
+            PoolGroupAccess ports, GroupEntry group, AllocationSpec spec, long commandId, long deadlineNanos) {
         return ports.resolve(group, deadlineNanos).thenCompose(found -> {
-            PoolGroupAllocator walk = new PoolGroupAllocator(ports, found, wish, deadlineNanos);
+            PoolGroupAllocator walk = new PoolGroupAllocator(ports, found, spec, commandId, deadlineNanos);
             walk.choosePools();
             return walk.look();
         });
     }
 
     private void choosePools() {
-        pools = group.candidates(wish.ip(), wish.prefixLength());
+        pools = group.candidates(spec.ip(), spec.prefixLength());
         first = 0;
     }
 
@@ -100,11 +101,11 @@ final class PoolGroupAllocator {
                             Reason.OVERLOADED,
                             RETRY_AFTER,
                             "others change what %s has in group %s at the same time: try again",
-                            wish.owner().subscriber(),
+                            spec.holder().subscriber(),
                             group.entry().id())
                     .exception());
         }
-        return ports.reader().known(group.entry(), wish.owner()).thenCompose(this::begin);
+        return ports.reader().known(group.entry(), spec.holder()).thenCompose(this::begin);
     }
 
     private CompletableFuture<Granted> begin(PoolGroupReader.Known known) {
@@ -115,14 +116,14 @@ final class PoolGroupAllocator {
             return follow(known);
         }
         return Futures.either(
-                askSeat(pools.get(0), TargetPins.deadline(wish.idempotency(), deadlineNanos)), this::told, problem -> {
+                askSeat(pools.get(0), TargetPins.deadline(spec.idempotency(), deadlineNanos)), this::told, problem -> {
                     if (problem.reason() == Reason.NO_SUCH_ALLOCATION) {
                         return follow(new PoolGroupReader.Known(null, known.held(), known.rights()));
                     }
                     Allocation claimed = known.claimed();
                     if (claimed == null
                             || group.pool(claimed.instance()) == null
-                            || !TargetPins.maySkip(wish.idempotency(), problem)) {
+                            || !TargetPins.maySkip(spec.idempotency(), problem)) {
                         return changed(problem);
                     }
                     pinned = SeatCommand.Holding.of(claimed); // a claimed address is kept without the home
@@ -151,7 +152,7 @@ final class PoolGroupAllocator {
                 return claim(claimed == null ? null : SeatCommand.Holding.of(claimed), held);
             }
         }
-        if (!triedRights && wish.isOfAnyAddress()) {
+        if (!triedRights && spec.acceptsAnyAddress()) {
             triedRights = true;
             for (PoolEntry pool : known.rights()) {
                 if (group.pool(pool.instance()) != null && !group.isHome(pool)) {
@@ -174,8 +175,9 @@ final class PoolGroupAllocator {
                         .submit(
                                 pool.spec().id(),
                                 pins ? ports.ids().next() : commandId,
-                                wish.idempotency(),
-                                found -> wish.keep(found, 0, true, ports.ids().next()),
+                                spec.idempotency(),
+                                found -> spec.confirmClaim(
+                                        found, 0, true, ports.ids().next()),
                                 deadlineNanos),
                 done -> claim(null, given(done)),
                 problem -> PoolGroupAccess.isGone(problem) ? next(0) : failed(problem));
@@ -198,10 +200,10 @@ final class PoolGroupAllocator {
                                 pool.spec().id(),
                                 commandId,
                                 found -> wrap(
-                                        wish.keep(
+                                        spec.confirmClaim(
                                                 found,
                                                 seat.causalLength(),
-                                                wish.isOfAnyAddress(),
+                                                spec.acceptsAnyAddress(),
                                                 ports.ids().next()),
                                         TargetPins.key(seat)),
                                 deadlineNanos),
@@ -212,8 +214,8 @@ final class PoolGroupAllocator {
     /** @param subject keeps the receipt for one allocation from answering a command about another */
     private Command wrap(Command command, Object... subject) {
         return pins
-                ? wish.idempotency().once(ports.router(), command, subject)
-                : wish.idempotency().withAge(ports.router(), command);
+                ? spec.idempotency().once(ports.router(), command, subject)
+                : spec.idempotency().withAge(ports.router(), command);
     }
 
     /** The pinned allocation is gone, and this step had no effect. */
@@ -234,12 +236,12 @@ final class PoolGroupAllocator {
                     ? askHome(pools.get(0), () -> next(0))
                     : claim(SeatCommand.Holding.of(seat), offered);
         }
-        Prefix requested = wish.isOfAnyAddress() ? null : RequestValidator.address(wish.ip());
+        Prefix requested = spec.acceptsAnyAddress() ? null : RequestValidator.address(spec.ip());
         if (requested != null && !now.prefix().contains(requested)) {
             return CompletableFuture.failedFuture(Problem.of(
                             Reason.ADDRESS_TAKEN,
                             "%s holds %s in pool %s already: release it to get another",
-                            wish.owner().subscriber(),
+                            spec.holder().subscriber(),
                             now.prefix(),
                             now.poolId())
                     .exception());
@@ -252,14 +254,14 @@ final class PoolGroupAllocator {
     private CompletableFuture<Granted> drop(Allocation seat) {
         unpin();
         return Futures.either(
-                ports.claim(group, wish.owner(), SeatCommand.Holding.of(seat), null, deadlineNanos),
+                ports.claim(group, spec.holder(), SeatCommand.Holding.of(seat), null, deadlineNanos),
                 told -> told.seat().isPresent() ? sits(told.seat().get()) : next(0),
                 this::changed);
     }
 
     private CompletableFuture<Granted> claim(SeatCommand.@Nullable Holding expected, Allocation given) {
         return Futures.either(
-                ports.claim(group, wish.owner(), expected, given, deadlineNanos),
+                ports.claim(group, spec.holder(), expected, given, deadlineNanos),
                 told -> {
                     if (told.seat().isEmpty()) {
                         return look(); // what was expected is gone meanwhile
@@ -281,7 +283,7 @@ final class PoolGroupAllocator {
                         .submit(
                                 pool.segment(),
                                 ports.ids().next(),
-                                new LeaveSeat(pool.instance(), wish.owner(), offered.causalLength()),
+                                new LeaveSeat(pool.instance(), spec.holder(), offered.causalLength()),
                                 deadlineNanos)
                         .handle((decided, thrown) -> thrown == null);
     }
@@ -315,7 +317,7 @@ final class PoolGroupAllocator {
                             .submit(
                                     pool.spec().id(),
                                     commandId,
-                                    found -> wrap(wish.take(group.view(), found)),
+                                    found -> wrap(spec.allocateInHome(group.view(), found)),
                                     deadlineNanos),
                     this::taken,
                     problem -> refused(problem, index));
@@ -343,7 +345,7 @@ final class PoolGroupAllocator {
     /** Fails with NO_SUCH_ALLOCATION if the home knows of no seat. */
     private CompletableFuture<PoolGroupAccess.Told> askSeat(PoolEntry pool, long untilNanos) {
         homeAsked = true;
-        return ports.home(group, commandId, wrap(wish.look(group.view(), pool)), untilNanos);
+        return ports.home(group, commandId, wrap(spec.findBinding(group.view(), pool)), untilNanos);
     }
 
     /** Goes on with the home's answer to a {@code TakeSeat}. */
@@ -357,7 +359,7 @@ final class PoolGroupAllocator {
         // Otherwise a retry would use the claim once the pool is back in the group.
         List<Long> decision = List.of(told.isReplay() ? USED : SKIPPED);
         return new TargetPins(ports.router())
-                .pin(group.entry().home(), CommandIds.after(~commandId), wish.idempotency(), decision, deadlineNanos)
+                .pin(group.entry().home(), CommandIds.after(~commandId), spec.idempotency(), decision, deadlineNanos)
                 .thenCompose(first -> first.get(0) == SKIPPED ? skip(seat, told.isReplay()) : reuse(seat, isMember));
     }
 
@@ -390,7 +392,7 @@ final class PoolGroupAllocator {
                         .submit(
                                 pool.spec().id(),
                                 ports.ids().next(), // nobody is answered with it before it is claimed
-                                wish::unclaimed,
+                                spec::provisionalOffer,
                                 deadlineNanos),
                 done -> claim(null, given(done)),
                 problem -> refused(problem, index));

@@ -2,26 +2,19 @@ package io.nexus.api.service.allocation;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
-import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
-import io.nexus.api.service.Requests;
 import io.nexus.api.service.TargetPins;
-import io.nexus.api.service.allocation.AllocationService.Granted;
-import io.nexus.api.service.allocation.AllocationService.Released;
-import io.nexus.api.service.allocation.AllocationService.Renewed;
 import io.nexus.api.service.allocation.PoolGroupAccess.Found;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.model.Allocation;
-import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Optional;
@@ -42,33 +35,19 @@ final class PoolGroupCalls {
         this.ports = ports;
     }
 
-    CompletableFuture<Granted> give(GroupEntry group, AllocationSpec wish, long deadlineNanos) {
-        return PoolGroupAllocator.start(ports, group, wish, deadlineNanos);
-    }
-
     /** What is to be done with the holding that is the owner's seat. */
     private interface Deed {
         /** @param isHome the seat's pool is in the group's home */
         Command of(PoolEntry pool, Allocation seat, boolean isHome);
     }
 
-    CompletableFuture<Renewed> renew(
-            GroupEntry group, Identity owner, Requests.Renew request, Ids ids, long deadlineNanos) {
-        int asked = RequestValidator.generation(request.generation());
-        Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
-        Deed deed = (pool, seat, isHome) -> new Command.Renew(
-                pool.instance(), owner, request.ttlSeconds(), asked == 0 ? seat.causalLength() : asked, attachment);
-        return apply(group, owner, ids, deed, deadlineNanos).thenApply(PoolGroupCalls::renewed);
-    }
-
-    CompletableFuture<Renewed> confirm(
-            GroupEntry group, Identity owner, Requests.Confirm request, Ids ids, long deadlineNanos) {
-        Attachment attachment = RequestValidator.attachment(request.gateway(), request.circuit());
+    /** Confirms or renews the bound allocation. Outside the home segment, only {@link KeepSeat} may confirm it. */
+    CompletableFuture<PoolCommands.Done> renew(
+            GroupEntry group, Identity owner, RenewalSpec spec, long commandId, long deadlineNanos) {
         Deed deed = (pool, seat, isHome) -> {
-            Prefix asked = named(request.ip(), pool, seat);
-            return isHome
-                    ? new Command.Confirm(
-                            pool.instance(), owner, asked, request.type(), request.ttlSeconds(), attachment)
+            requireBoundAddress(spec.ip(), pool, seat);
+            return isHome || !spec.isConfirm()
+                    ? spec.command(pool, owner, seat.causalLength())
                     : new KeepSeat(
                             pool.instance(),
                             seat.causalLength(),
@@ -77,32 +56,24 @@ final class PoolGroupCalls {
                             false,
                             owner,
                             NO_MAC,
-                            request.type(),
-                            request.ttlSeconds(),
-                            attachment);
+                            spec.type(),
+                            spec.ttlSeconds(),
+                            spec.attachment());
         };
-        return apply(group, owner, ids, deed, deadlineNanos).thenApply(PoolGroupCalls::renewed);
+        Ids ids = new Ids(spec.idempotency(), commandId, CommandIds.after(commandId), false);
+        return apply(group, owner, ids, deed, deadlineNanos);
     }
 
-    /** A request that the caller named, repeated late, must not end what the owner was given since, in whatever pool. */
-    CompletableFuture<Released> end(
-            GroupEntry group,
-            Identity owner,
-            Requests.Release request,
-            boolean isDecline,
-            Ids commandIds,
-            long deadlineNanos) {
-        int asked = RequestValidator.generation(request.generation());
+    /** Releases or declines the bound allocation. A late retry must not end a later allocation, in any of the pools. */
+    CompletableFuture<PoolCommands.Done> release(
+            GroupEntry group, Identity owner, ReleaseSpec spec, long commandId, long deadlineNanos) {
         Deed deed = (pool, seat, isHome) -> {
-            Prefix prefix = named(request.ip(), pool, seat);
-            int generation = asked == 0 ? seat.causalLength() : asked;
-            return isDecline
-                    ? new Command.Decline(pool.instance(), owner, prefix, generation, request.gateway())
-                    : new Command.Release(pool.instance(), owner, prefix, generation, request.gateway());
+            requireBoundAddress(spec.ip(), pool, seat);
+            return spec.command(pool, owner, seat.causalLength());
         };
-        return apply(group, owner, commandIds, deed, deadlineNanos)
-                .thenApply(all -> new Released(
-                        List.of(new AllocationView(all.outcome().allocations().get(0), all.pool())), all.token()));
+        Idempotency idempotency = spec.idempotency();
+        long lookupId = ports.ids().of("seat to " + spec.kind(), spec.identity().subscriber(), idempotency.requestId());
+        return apply(group, owner, new Ids(idempotency, commandId, lookupId, true), deed, deadlineNanos);
     }
 
     /**
@@ -112,21 +83,17 @@ final class PoolGroupCalls {
      * @param seat of the question to the home; unused if the call has no request id
      * @param isEnd a release or a decline: the segment remembers it by itself, and it never goes on without the home
      */
-    record Ids(Idempotency idempotency, long deed, long seat, boolean isEnd) {}
+    private record Ids(Idempotency idempotency, long deed, long seat, boolean isEnd) {}
 
-    private static Renewed renewed(PoolCommands.Done done) {
-        return new Renewed(new AllocationView(done.outcome().allocations().get(0), done.pool()), done.token());
-    }
-
-    /** The address that the caller named, which must be the seat's; null if it named none. */
-    private static @Nullable Prefix named(String ip, PoolEntry pool, Allocation seat) {
+    /** Throws unless the address is empty or is that of the bound allocation. */
+    private static void requireBoundAddress(String ip, PoolEntry pool, Allocation seat) {
         if (ip.isEmpty()) {
-            return null;
+            return;
         }
         if (!seat.prefix().contains(RequestValidator.address(ip))) {
             throw nothing(seat.owner(), "address " + ip).exception();
         }
-        return RequestValidator.requested(ip, pool.spec());
+        RequestValidator.unit(ip, pool.spec()); // rejects an address inside the bound prefix
     }
 
     /* --------------- finding the seat --------------- */

@@ -34,55 +34,37 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
     @Override
     public void allocate(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
-                observer,
-                () -> allocations.allocate(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
-                ProtoMapper::response);
+        Calls.answer(observer, () -> allocations.allocate(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void offer(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
-                observer,
-                () -> allocations.offer(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
-                ProtoMapper::response);
+        Calls.answer(observer, () -> allocations.offer(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void confirm(ConfirmRequest request, StreamObserver<RenewResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
-                observer,
-                () -> allocations.confirm(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
-                ProtoMapper::response);
+        Calls.answer(observer, () -> allocations.confirm(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void decline(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
-                observer,
-                () -> allocations.decline(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
-                ProtoMapper::response);
+        Calls.answer(observer, () -> allocations.decline(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void release(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
-                observer,
-                () -> allocations.release(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
-                ProtoMapper::response);
+        Calls.answer(observer, () -> allocations.release(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void renew(RenewRequest request, StreamObserver<RenewResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
-                observer,
-                () -> allocations.renew(ProtoMapper.request(request), request.getRetryAgeMs(), deadline),
-                ProtoMapper::response);
+        Calls.answer(observer, () -> allocations.renew(request, deadline), ProtoMapper::response);
     }
 
     @Override

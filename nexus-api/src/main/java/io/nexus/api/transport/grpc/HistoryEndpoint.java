@@ -42,7 +42,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
                 observer,
                 () -> {
                     if (!request.getPoolId().isEmpty()) {
-                        return outlooks.foresee(HistoryMapper.request(request), deadline)
+                        return outlooks.foresee(request, deadline)
                                 .thenCombine(
                                         lookups.explainSubscriber(request.getSubscriberId(), deadline),
                                         (outlook, explained) -> explained.with(outlook));

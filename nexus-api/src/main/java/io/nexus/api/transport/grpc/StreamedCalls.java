@@ -43,45 +43,27 @@ final class StreamedCalls {
         return switch (call.getRequestCase()) {
             case ALLOCATE ->
                 allocations
-                        .allocate(
-                                ProtoMapper.request(call.getAllocate()),
-                                call.getAllocate().getRetryAgeMs(),
-                                deadline)
+                        .allocate(call.getAllocate(), deadline)
                         .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
             case OFFER ->
                 allocations
-                        .offer(
-                                ProtoMapper.request(call.getOffer()),
-                                call.getOffer().getRetryAgeMs(),
-                                deadline)
+                        .offer(call.getOffer(), deadline)
                         .thenApply(granted -> Reply.newBuilder().setAllocated(ProtoMapper.response(granted)));
             case CONFIRM ->
                 allocations
-                        .confirm(
-                                ProtoMapper.request(call.getConfirm()),
-                                call.getConfirm().getRetryAgeMs(),
-                                deadline)
+                        .confirm(call.getConfirm(), deadline)
                         .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
             case RENEW ->
                 allocations
-                        .renew(
-                                ProtoMapper.request(call.getRenew()),
-                                call.getRenew().getRetryAgeMs(),
-                                deadline)
+                        .renew(call.getRenew(), deadline)
                         .thenApply(renewed -> Reply.newBuilder().setRenewed(ProtoMapper.response(renewed)));
             case RELEASE ->
                 allocations
-                        .release(
-                                ProtoMapper.request(call.getRelease()),
-                                call.getRelease().getRetryAgeMs(),
-                                deadline)
+                        .release(call.getRelease(), deadline)
                         .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
             case DECLINE ->
                 allocations
-                        .decline(
-                                ProtoMapper.request(call.getDecline()),
-                                call.getDecline().getRetryAgeMs(),
-                                deadline)
+                        .decline(call.getDecline(), deadline)
                         .thenApply(released -> Reply.newBuilder().setReleased(ProtoMapper.response(released)));
             case LOOKUP_BY_SUBSCRIBER -> bySubscriber(call.getLookupBySubscriber(), deadline);
             case LOOKUP_BY_IP -> byAddress(call.getLookupByIp(), deadline);

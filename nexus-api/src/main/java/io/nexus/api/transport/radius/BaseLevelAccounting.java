@@ -10,6 +10,8 @@ import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
@@ -81,7 +83,7 @@ final class BaseLevelAccounting {
         });
     }
 
-    private CompletableFuture<Void> allocate(List<Requests.Allocate> wanted, long deadlineNanos) {
+    private CompletableFuture<Void> allocate(List<AllocateRequest> wanted, long deadlineNanos) {
         return CompletableFuture.allOf(wanted.stream()
                 .map(request -> allocations.allocate(request, deadlineNanos))
                 .toArray(CompletableFuture[]::new));
@@ -91,8 +93,8 @@ final class BaseLevelAccounting {
      * All that a former session may keep: what the latest one took over is not its own any more, nor is that in whose place
      * the gateway names something else.
      */
-    private List<Requests.Allocate> stillThere(RadiusPacket packet, List<AllocationView> holdings) {
-        List<Requests.Allocate> wanted = new ArrayList<>();
+    private List<AllocateRequest> stillThere(RadiusPacket packet, List<AllocationView> holdings) {
+        List<AllocateRequest> wanted = new ArrayList<>();
         for (AllocationView holding : holdings) {
             PoolEntry pool = holding.pool();
             if (pool != null && isPlain(holding) && isGivenThere(packet, holding) && mayBeUsed(packet, holding)) {
@@ -113,8 +115,8 @@ final class BaseLevelAccounting {
         return RadiusAttribute.defaultFor(prefix.family(), prefix.length());
     }
 
-    private List<Requests.Allocate> used(RadiusPacket packet, String space, List<AllocationView> holdings) {
-        List<Requests.Allocate> wanted = stillThere(packet, holdings);
+    private List<AllocateRequest> used(RadiusPacket packet, String space, List<AllocationView> holdings) {
+        List<AllocateRequest> wanted = stillThere(packet, holdings);
         List<Prefix> missing = new ArrayList<>(packet.addresses());
         for (AllocationView holding : holdings) {
             PoolEntry pool = holding.pool();
@@ -142,11 +144,11 @@ final class BaseLevelAccounting {
         return unit.isPresent() && !plan.isWithheld(unit.getAsLong());
     }
 
-    private Requests.Allocate extension(RadiusPacket packet, PoolEntry pool, Allocation had) {
+    private AllocateRequest extension(RadiusPacket packet, PoolEntry pool, Allocation had) {
         return request(packet, pool, had.prefix(), RadiusLease.seconds(pool.spec(), had, clock.millis()));
     }
 
-    private static Requests.Allocate request(RadiusPacket packet, PoolEntry pool, Prefix prefix, long seconds) {
+    private static AllocateRequest request(RadiusPacket packet, PoolEntry pool, Prefix prefix, long seconds) {
         return RadiusLease.request(packet, pool.spec().id(), prefix.toString(), seconds);
     }
 
@@ -197,15 +199,13 @@ final class BaseLevelAccounting {
     }
 
     private CompletableFuture<Void> release(Allocation allocation, long deadlineNanos) {
-        Requests.Release request = new Requests.Release(
-                allocation.owner().subscriber(),
-                allocation.poolId(),
-                allocation.prefix().toString(),
-                "",
-                0,
-                "",
-                allocation.causalLength(),
-                allocation.attachment().gateway());
+        ReleaseRequest request = ReleaseRequest.newBuilder()
+                .setSubscriberId(allocation.owner().subscriber())
+                .setPoolId(allocation.poolId())
+                .setIp(allocation.prefix().toString())
+                .setGeneration(allocation.causalLength())
+                .setGatewayId(allocation.attachment().gateway())
+                .build();
         return allocations.release(request, deadlineNanos).handle((done, thrown) -> {
             Problem problem = thrown == null ? null : Problems.of(thrown);
             if (problem != null && !GONE.contains(problem.reason())) {

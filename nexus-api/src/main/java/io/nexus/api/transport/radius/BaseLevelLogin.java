@@ -1,9 +1,9 @@
 package io.nexus.api.transport.radius;
 
-import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.transport.radius.packet.RadiusReply.Given;
+import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.Allocation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,15 +25,13 @@ record BaseLevelLogin(AllocationService allocations, RadiusSessions sessions, Ra
         }
         Allocation lease = granted.holding().allocation();
         return allocations.release(
-                new Requests.Release(
-                        lease.owner().subscriber(),
-                        lease.poolId(),
-                        lease.prefix().toString(),
-                        "",
-                        0,
-                        "",
-                        lease.causalLength(),
-                        lease.attachment().gateway()),
+                ReleaseRequest.newBuilder()
+                        .setSubscriberId(lease.owner().subscriber())
+                        .setPoolId(lease.poolId())
+                        .setIp(lease.prefix().toString())
+                        .setGeneration(lease.causalLength())
+                        .setGatewayId(lease.attachment().gateway())
+                        .build(),
                 deadlineNanos);
     }
 

@@ -1,8 +1,8 @@
 package io.nexus.api.transport.radius;
 
-import io.nexus.api.service.Requests;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import io.nexus.api.transport.radius.packet.RadiusReply;
+import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolRules;
@@ -51,19 +51,15 @@ final class RadiusLease {
      * @param ip exactly this one; empty: any
      * @param seconds for how long, more than 0: without a time it would be for good in a pool that has no lease time
      */
-    static Requests.Allocate request(RadiusPacket packet, String poolId, String ip, long seconds) {
-        return new Requests.Allocate(
-                packet.subscriber(),
-                poolId,
-                packet.mac(),
-                "",
-                0,
-                ip,
-                seconds,
-                null,
-                "",
-                packet.gateway(),
-                packet.circuit(),
-                0);
+    static AllocateRequest request(RadiusPacket packet, String poolId, String ip, long seconds) {
+        return AllocateRequest.newBuilder()
+                .setSubscriberId(packet.subscriber())
+                .setPoolId(poolId)
+                .setMac(packet.mac())
+                .setIp(ip)
+                .setTtlSeconds(seconds)
+                .setGatewayId(packet.gateway())
+                .setCircuitId(packet.circuit())
+                .build();
     }
 }

@@ -7,11 +7,14 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.PrometheusText;
+import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.pool.PoolRequestValidator;
+import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.command.CatalogueCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.PoolEntry;
@@ -100,8 +103,8 @@ public final class AllocationServiceTest {
     @Test
     void release_poolThatWasNeverOpened_comesAfterItsOpening() {
         PoolEntry entry = enterOnly("p");
-        CompletableFuture<?> released = cluster.allocations.release(
-                new Requests.Release("a", "p", "", "", 0, "", 0, ""), LocalCluster.deadline());
+        CompletableFuture<?> released =
+                cluster.allocations.release(AllocationRequests.release("a", "p").build(), LocalCluster.deadline());
         assertThat(problemOf(released).reason()).isEqualTo(Reason.NO_SUCH_ALLOCATION);
         assertThat(cluster.router.drainSubmitted())
                 .filteredOn(command -> command instanceof Command.OpenPool || command instanceof Command.Release)
@@ -198,13 +201,13 @@ public final class AllocationServiceTest {
                 .join();
         allocate("b", "p", "");
         AllocationService.Released released = cluster.allocations
-                .releaseAll("a", null, LocalCluster.deadline())
+                .releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline())
                 .join();
         assertThat(released.holdings()).hasSize(2);
         assertThat(found("a")).isEmpty();
         assertThat(found("b")).hasSize(1);
         assertThat(cluster.lookups.lastDemand().owner()).isFalse();
-        assertThat(problemOf(cluster.allocations.releaseAll("a", null, LocalCluster.deadline()))
+        assertThat(problemOf(cluster.allocations.releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline()))
                         .reason())
                 .isEqualTo(Reason.NO_SUCH_ALLOCATION);
         assertThat(cluster.lookups.lastDemand().owner()).isTrue();
@@ -219,8 +222,9 @@ public final class AllocationServiceTest {
         int failing = cluster.directory.byId("p6").instance();
         cluster.router.fail(command -> command instanceof Command.Release release && release.instance() == failing);
 
-        Problem part = problemOf(cluster.allocations.releaseAll("a", null, LocalCluster.deadline()));
-        Problem nothing = problemOf(cluster.allocations.releaseAll("a", null, LocalCluster.deadline()));
+        Problem part = problemOf(cluster.allocations.releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline()));
+        Problem nothing =
+                problemOf(cluster.allocations.releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline()));
 
         assertThat(part.reason()).isEqualTo(Reason.OUTCOME_UNKNOWN);
         assertThat(part.message()).contains("1 of 2", "NO_LEADER");
@@ -234,11 +238,12 @@ public final class AllocationServiceTest {
         createPool("q", "10.1.0.0/24");
         allocate("a", "p", "");
         cluster.allocations
-                .allocate(new Requests.Allocate("a", "q", "", "", 0, "", 60, null, ""), LocalCluster.deadline())
+                .allocate(
+                        AllocationRequests.allocate("a", "q").setTtlSeconds(60).build(), LocalCluster.deadline())
                 .join();
         cluster.passSeconds(30);
         List<AllocationService.Renewed> renewed = cluster.allocations
-                .renewAll("a", null, 60, LocalCluster.deadline())
+                .renewAll("a", null, 60, Idempotency.NONE, LocalCluster.deadline())
                 .join();
         assertThat(renewed).hasSize(2);
         cluster.passSeconds(45);
@@ -312,7 +317,7 @@ public final class AllocationServiceTest {
 
     private AllocationService.Released release(String subscriber, String pool) {
         return cluster.allocations
-                .release(new Requests.Release(subscriber, pool, "", "", 0, "", 0, ""), LocalCluster.deadline())
+                .release(AllocationRequests.release(subscriber, pool).build(), LocalCluster.deadline())
                 .join();
     }
 
@@ -323,24 +328,20 @@ public final class AllocationServiceTest {
                 .holdings();
     }
 
-    private static Requests.Allocate request(String subscriber, String pool, Map<String, String> more) {
-        return new Requests.Allocate(
-                subscriber,
-                pool,
-                more.getOrDefault("mac", ""),
-                more.getOrDefault("duid", ""),
-                0,
-                more.getOrDefault("ip", ""),
-                0,
-                null,
-                more.getOrDefault("request_id", ""));
+    private static AllocateRequest request(String subscriber, String pool, Map<String, String> more) {
+        return AllocationRequests.allocate(subscriber, pool)
+                .setMac(more.getOrDefault("mac", ""))
+                .setDuid(more.getOrDefault("duid", ""))
+                .setIp(more.getOrDefault("ip", ""))
+                .setRequestId(more.getOrDefault("request_id", ""))
+                .build();
     }
 
-    private static Requests.Allocate ttl(long seconds) {
-        return new Requests.Allocate("a", "p", "", "", 0, "", seconds, null, "");
+    private static AllocateRequest ttl(long seconds) {
+        return AllocationRequests.allocate("a", "p").setTtlSeconds(seconds).build();
     }
 
-    private void assertField(String field, Requests.Allocate request) {
+    private void assertField(String field, AllocateRequest request) {
         Problem problem = problemOf(cluster.allocations.allocate(request, LocalCluster.deadline()));
         assertThat(problem.reason()).as(problem.message()).isEqualTo(Reason.INVALID_FIELD);
         assertThat(problem.field()).as(problem.message()).isEqualTo(field);

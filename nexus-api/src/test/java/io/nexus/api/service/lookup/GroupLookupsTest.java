@@ -7,6 +7,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.TestLog;
 import io.nexus.api.service.allocation.AllocationService;
@@ -170,8 +171,8 @@ final class GroupLookupsTest extends LookupFixture {
         c.copy(one.allocate(V4, "jane"));
         two.allocate(SECOND, "jane");
         two.allocate(SECOND, "john");
-        var released = allocations.releaseAll("jane", "young", soon());
-        var renewed = allocations.renewAll("john", "young", 60, soon());
+        var released = allocations.releaseAll("jane", "young", Idempotency.NONE, soon());
+        var renewed = allocations.renewAll("john", "young", 60, Idempotency.NONE, soon());
         c.copy(grown);
         join(released);
         join(renewed);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.AllocationRequests;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.pool.PoolService.CreatedPool;
 import io.nexus.api.service.pool.PoolService.PoolView;
@@ -138,13 +140,15 @@ final class PoolServiceTest {
     void delete_inUse_isRefusedAndChangesNothing() {
         create(pool("p", "10.0.0.0/24")).join();
         cluster.allocations
-                .allocate(new Requests.Allocate("a", "p", "", "", 0, "", 0, null, ""), LocalCluster.deadline())
+                .allocate(AllocationRequests.allocate("a", "p").build(), LocalCluster.deadline())
                 .join();
         assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
                 .isEqualTo(Reason.POOL_IN_USE);
         assertThat(cluster.pools.get("p", LocalCluster.deadline()).join().use().sealed())
                 .isFalse();
-        cluster.allocations.releaseAll("a", null, LocalCluster.deadline()).join();
+        cluster.allocations
+                .releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline())
+                .join();
         cluster.pools.delete("p", LocalCluster.deadline()).join();
         for (Problem problem : List.of(
                 problemOf(cluster.pools.get("p", LocalCluster.deadline())),
@@ -163,7 +167,7 @@ final class PoolServiceTest {
         assertThat(cluster.pools.get("p", LocalCluster.deadline()).join().use().sealed())
                 .isTrue();
         assertThat(problemOf(cluster.allocations.allocate(
-                                new Requests.Allocate("a", "p", "", "", 0, "", 0, null, ""), LocalCluster.deadline()))
+                                AllocationRequests.allocate("a", "p").build(), LocalCluster.deadline()))
                         .reason())
                 .isEqualTo(Reason.POOL_SEALED);
         assertThat(problemOf(create(pool("p", "10.0.0.0/24"))).reason()).isEqualTo(Reason.POOL_SEALED);
@@ -187,12 +191,14 @@ final class PoolServiceTest {
     void delete_refused_letsThePoolBeNamed_andWhatIsNamedIsNotSealed() {
         create(pool("p", "10.0.0.0/24")).join();
         cluster.allocations
-                .allocate(new Requests.Allocate("a", "p", "", "", 0, "", 0, null, ""), LocalCluster.deadline())
+                .allocate(AllocationRequests.allocate("a", "p").build(), LocalCluster.deadline())
                 .join();
         assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
                 .isEqualTo(Reason.POOL_IN_USE);
         name("acme", "p").join();
-        cluster.allocations.releaseAll("a", null, LocalCluster.deadline()).join();
+        cluster.allocations
+                .releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline())
+                .join();
         assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).message())
                 .contains("acme");
         assertThat(cluster.pools.get("p", LocalCluster.deadline()).join().use().sealed())

@@ -3,9 +3,12 @@ package io.nexus.api.service.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.query.Queries.Listing;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.Allocation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -147,13 +150,16 @@ class PagingProperties {
                         .join();
                 held.values().removeIf(one -> one.pool.equals(pool) && one.gateway.equals(gateway));
             } else if (before != null) {
-                Requests.Release release = new Requests.Release(subscriber, pool, "", "", 0, "", 0, "");
+                ReleaseRequest release =
+                        AllocationRequests.release(subscriber, pool).build();
                 cluster.allocations.release(release, LocalCluster.deadline()).join();
                 held.remove(pool + subscriber);
             } else {
                 String gateway = gateway();
-                Requests.Allocate allocate = new Requests.Allocate(
-                        subscriber, pool, "", "", 0, "", 0, null, "", gateway, "1/" + random.nextInt(3), 0);
+                AllocateRequest allocate = AllocationRequests.allocate(subscriber, pool)
+                        .setGatewayId(gateway)
+                        .setCircuitId("1/" + random.nextInt(3))
+                        .build();
                 Allocation given = cluster.allocations
                         .allocate(allocate, LocalCluster.deadline())
                         .join()

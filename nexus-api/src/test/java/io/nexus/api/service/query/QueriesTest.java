@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.error.Problems;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.AllocationRequests;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.query.Queries.Listing;
+import io.nexus.api.v1.AllocateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +46,11 @@ class QueriesTest {
     }
 
     private void give(String pool, String subscriber, String gateway, String circuit, long ttl) {
-        Requests.Allocate request =
-                new Requests.Allocate(subscriber, pool, "", "", 0, "", ttl, null, "", gateway, circuit, 0);
+        AllocateRequest request = AllocationRequests.allocate(subscriber, pool)
+                .setTtlSeconds(ttl)
+                .setGatewayId(gateway)
+                .setCircuitId(circuit)
+                .build();
         cluster.allocations.allocate(request, LocalCluster.deadline()).join();
     }
 
@@ -131,8 +137,12 @@ class QueriesTest {
         give("other", "b", "", "", 0);
         String token = list(ofPool, 1, "").join().next();
         String ofAll = list(ALL, 1, "").join().next();
-        cluster.allocations.releaseAll("a", "other", LocalCluster.deadline()).join();
-        cluster.allocations.releaseAll("b", "other", LocalCluster.deadline()).join();
+        cluster.allocations
+                .releaseAll("a", "other", Idempotency.NONE, LocalCluster.deadline())
+                .join();
+        cluster.allocations
+                .releaseAll("b", "other", Idempotency.NONE, LocalCluster.deadline())
+                .join();
         cluster.pools.delete("other", LocalCluster.deadline()).join();
         create("other");
         give("other", "new", "", "", 0);

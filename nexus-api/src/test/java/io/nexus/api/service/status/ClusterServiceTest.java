@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.PrometheusText;
+import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.status.ClusterService.Hashring;
 import io.nexus.api.service.status.ClusterService.RingSegment;
@@ -26,7 +27,7 @@ final class ClusterServiceTest {
                         LocalCluster.deadline())
                 .join();
         cluster.allocations
-                .allocate(new Requests.Allocate("a", "p", "", "", 0, "", 0, null, ""), LocalCluster.deadline())
+                .allocate(AllocationRequests.allocate("a", "p").build(), LocalCluster.deadline())
                 .join();
     }
 

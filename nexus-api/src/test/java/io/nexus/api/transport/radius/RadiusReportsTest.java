@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.local.LocalCluster;
-import io.nexus.api.service.Requests;
+import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
+import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.HashMap;
 import java.util.List;
@@ -164,8 +164,11 @@ class RadiusReportsTest {
 
     @Test
     void whoeverHasAnAddressForGood_isOnlineAfterYearsToo() {
-        Requests.Allocate request =
-                new Requests.Allocate(JANE, "v4", "", "", 0, "10.0.0.9", 0, AllocType.PERMANENT, "", FIRST, "", 0);
+        AllocateRequest request = AllocationRequests.allocate(JANE, "v4")
+                .setIp("10.0.0.9")
+                .setAllocType(io.nexus.api.v1.AllocType.ALLOC_TYPE_PERMANENT)
+                .setGatewayId(FIRST)
+                .build();
         cluster.allocations.allocate(request, LocalCluster.deadline()).join();
         cluster.passSeconds(200_000_000);
 

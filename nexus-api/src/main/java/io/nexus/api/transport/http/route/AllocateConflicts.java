@@ -4,6 +4,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.model.Reason;
 import java.util.EnumSet;
 import java.util.Set;
@@ -28,16 +29,16 @@ record AllocateConflicts(LookupService lookups) {
             Reason.SUBSCRIBER_LIMIT);
 
     /** Never fails. If the lookup fails, the status is 422, which no client takes for a success. */
-    CompletableFuture<Integer> status(Requests.Allocate request, Problem problem, long deadlineNanos) {
+    CompletableFuture<Integer> status(AllocateRequest request, Problem problem, long deadlineNanos) {
         int usual = StatusTable.row(problem.reason()).http();
         if (!MISREAD.contains(problem.reason())) {
             return CompletableFuture.completedFuture(usual);
         }
         long now = System.nanoTime();
         long until = now + Math.min(deadlineNanos - now, LOOKUP_TIMEOUT_NANOS);
-        return lookups.bySubscriber(request.subscriber(), null, Requests.Freshness.ANY, until)
+        return lookups.bySubscriber(request.getSubscriberId(), null, Requests.Freshness.ANY, until)
                 .thenApply(found -> found.holdings().stream()
-                        .anyMatch(holding -> !holding.allocation().poolId().equals(request.poolId())))
+                        .anyMatch(holding -> !holding.allocation().poolId().equals(request.getPoolId())))
                 .exceptionally(unknown -> true)
                 .thenApply(holdsElsewhere -> holdsElsewhere ? UNPROCESSABLE : usual);
     }

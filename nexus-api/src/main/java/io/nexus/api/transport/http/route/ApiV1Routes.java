@@ -19,6 +19,9 @@ import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.service.status.ClusterService.NodeStatus;
 import io.nexus.api.transport.http.json.ApiV1Json;
 import io.nexus.api.transport.http.json.JsonFields;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ConfirmRequest;
+import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Map;
@@ -153,10 +156,10 @@ public final class ApiV1Routes {
     /* --------------- allocations --------------- */
 
     private void allocate(Exchange exchange) {
-        Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl", "prefix");
+        AllocateRequest request = JsonRequests.allocate(exchange, exchange.body(), "ttl", "prefix");
         long deadline = exchange.deadlineNanos();
         CompletableFuture<Runnable> response = allocations
-                .allocate(request, exchange.retryAgeMillis(), deadline)
+                .allocate(request, deadline)
                 .<Runnable>thenApply(granted -> () -> granted(exchange, granted))
                 .exceptionallyCompose(thrown -> {
                     Problem problem = Problems.of(thrown);
@@ -173,24 +176,21 @@ public final class ApiV1Routes {
     }
 
     private void offer(Exchange exchange) {
-        Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl", "prefix");
-        exchange.answer(
-                allocations.offer(request, exchange.retryAgeMillis(), exchange.deadlineNanos()),
-                granted -> granted(exchange, granted));
+        AllocateRequest request = JsonRequests.allocate(exchange, exchange.body(), "ttl", "prefix");
+        exchange.answer(allocations.offer(request, exchange.deadlineNanos()), granted -> granted(exchange, granted));
     }
 
     private void confirm(Exchange exchange) {
-        Requests.Confirm request = JsonRequests.confirm(exchange.path("subscriber"), exchange.body(), "ttl");
-        exchange.answer(
-                allocations.confirm(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), confirmed -> {
-                    exchange.token(confirmed.token());
-                    exchange.json(200, ApiV1Json.allocation(confirmed.holding(), pools::owner));
-                });
+        ConfirmRequest request = JsonRequests.confirm(exchange, exchange.path("subscriber"), exchange.body(), "ttl");
+        exchange.answer(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
+            exchange.token(confirmed.token());
+            exchange.json(200, ApiV1Json.allocation(confirmed.holding(), pools::owner));
+        });
     }
 
     private void decline(Exchange exchange) {
-        Requests.Release request = JsonRequests.release(exchange.path("subscriber"), exchange.body());
-        exchange.answer(allocations.decline(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), declined -> {
+        ReleaseRequest request = JsonRequests.release(exchange, exchange.path("subscriber"), exchange.body());
+        exchange.answer(allocations.decline(request, exchange.deadlineNanos()), declined -> {
             exchange.token(declined.token());
             exchange.empty(204);
         });
@@ -241,11 +241,11 @@ public final class ApiV1Routes {
 
     private void releaseAllocation(Exchange exchange) {
         exchange.refuseParametersBut("pool_id", "request_id", "generation", "gateway_id", "duid", "iaid", "all");
-        Requests.Release one = JsonRequests.release(exchange);
+        ReleaseRequest one = JsonRequests.release(exchange);
         long deadline = exchange.deadlineNanos();
         exchange.answer(
                 one != null
-                        ? allocations.release(one, exchange.retryAgeMillis(), deadline)
+                        ? allocations.release(one, deadline)
                         : allocations.releaseAll(
                                 exchange.path("subscriber"),
                                 exchange.query("pool_id"),

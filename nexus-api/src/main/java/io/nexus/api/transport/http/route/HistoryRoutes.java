@@ -10,6 +10,7 @@ import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.DryRunService;
 import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.WhoHadResponse;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -58,11 +59,11 @@ public final class HistoryRoutes {
     }
 
     private void foresee(Exchange exchange) {
-        Requests.Foresee request = JsonRequests.foresee(exchange);
+        ExplainRequest request = JsonRequests.foresee(exchange);
         exchange.answer(
                 outlooks.foresee(request, exchange.deadlineNanos())
                         .thenCombine(
-                                lookups.explainSubscriber(request.subscriber(), exchange.deadlineNanos()),
+                                lookups.explainSubscriber(request.getSubscriberId(), exchange.deadlineNanos()),
                                 (outlook, explained) -> explained.with(outlook)),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }

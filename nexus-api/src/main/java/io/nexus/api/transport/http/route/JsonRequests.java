@@ -3,8 +3,12 @@ package io.nexus.api.transport.http.route;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.Requests;
 import io.nexus.api.transport.http.json.JsonFields;
+import io.nexus.api.v1.AllocType;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ConfirmRequest;
+import io.nexus.api.v1.ExplainRequest;
+import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.AllocPolicy;
-import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.HoldPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,51 +30,57 @@ final class JsonRequests {
      * @param ttlField what the dialect calls the lease time
      * @param lengthField and the length of a prefix
      */
-    static Requests.Allocate allocate(JsonFields body, String ttlField, String lengthField) {
-        return new Requests.Allocate(
-                body.text("subscriber_id"),
-                body.text("pool_id"),
-                body.text("mac"),
-                body.text("duid"),
-                iaid(body),
-                body.text("ip"),
-                body.whole(ttlField),
-                type(body.text("alloc_type")),
-                body.text("request_id"),
-                body.text("gateway_id"),
-                body.text("circuit_id"),
-                body.whole(lengthField));
+    static AllocateRequest allocate(Exchange exchange, JsonFields body, String ttlField, String lengthField) {
+        return AllocateRequest.newBuilder()
+                .setSubscriberId(body.text("subscriber_id"))
+                .setPoolId(body.text("pool_id"))
+                .setMac(body.text("mac"))
+                .setDuid(body.text("duid"))
+                .setIaid(iaid(body))
+                .setIp(body.text("ip"))
+                .setTtlSeconds(body.whole(ttlField))
+                .setAllocType(type(body.text("alloc_type")))
+                .setRequestId(body.text("request_id"))
+                .setGatewayId(body.text("gateway_id"))
+                .setCircuitId(body.text("circuit_id"))
+                .setPrefixLength(prefixLength(body.whole(lengthField)))
+                .setRetryAgeMs(exchange.retryAgeMillis())
+                .build();
     }
 
     /** @param ttlField what the dialect calls the lease time */
-    static Requests.Confirm confirm(String subscriber, JsonFields body, String ttlField) {
-        return new Requests.Confirm(
-                subscriber,
-                body.text("pool_id"),
-                body.text("ip"),
-                body.text("duid"),
-                iaid(body),
-                body.whole(ttlField),
-                type(body.text("alloc_type")),
-                body.text("request_id"),
-                body.text("gateway_id"),
-                body.text("circuit_id"));
+    static ConfirmRequest confirm(Exchange exchange, String subscriber, JsonFields body, String ttlField) {
+        return ConfirmRequest.newBuilder()
+                .setSubscriberId(subscriber)
+                .setPoolId(body.text("pool_id"))
+                .setIp(body.text("ip"))
+                .setDuid(body.text("duid"))
+                .setIaid(iaid(body))
+                .setTtlSeconds(body.whole(ttlField))
+                .setAllocType(type(body.text("alloc_type")))
+                .setRequestId(body.text("request_id"))
+                .setGatewayId(body.text("gateway_id"))
+                .setCircuitId(body.text("circuit_id"))
+                .setRetryAgeMs(exchange.retryAgeMillis())
+                .build();
     }
 
-    static Requests.Release release(String subscriber, JsonFields body) {
-        return new Requests.Release(
-                subscriber,
-                body.text("pool_id"),
-                body.text("ip"),
-                body.text("duid"),
-                iaid(body),
-                body.text("request_id"),
-                body.whole("generation"),
-                body.text("gateway_id"));
+    static ReleaseRequest release(Exchange exchange, String subscriber, JsonFields body) {
+        return ReleaseRequest.newBuilder()
+                .setSubscriberId(subscriber)
+                .setPoolId(body.text("pool_id"))
+                .setIp(body.text("ip"))
+                .setDuid(body.text("duid"))
+                .setIaid(iaid(body))
+                .setRequestId(body.text("request_id"))
+                .setGeneration(body.whole("generation"))
+                .setGatewayId(body.text("gateway_id"))
+                .setRetryAgeMs(exchange.retryAgeMillis())
+                .build();
     }
 
     /** The end of one holding, as a query says it; null if it says nothing that tells one from others of the subscriber. */
-    static Requests.@Nullable Release release(Exchange exchange) {
+    static @Nullable ReleaseRequest release(Exchange exchange) {
         if (exchange.flag("all")) {
             exchange.refuseParametersBut("all", "pool_id", "request_id");
             return null;
@@ -85,15 +95,21 @@ final class JsonRequests {
                             "is needed with request_id, generation, gateway_id, duid and iaid; to release everything under a request_id, add all=true")
                     .exception();
         }
-        return new Requests.Release(
-                exchange.path("subscriber"),
-                poolId,
-                "",
-                given(exchange, "duid"),
-                iaid(exchange),
-                given(exchange, "request_id"),
-                exchange.whole("generation"),
-                given(exchange, "gateway_id"));
+        return ReleaseRequest.newBuilder()
+                .setSubscriberId(exchange.path("subscriber"))
+                .setPoolId(poolId)
+                .setDuid(given(exchange, "duid"))
+                .setIaid(iaid(exchange))
+                .setRequestId(given(exchange, "request_id"))
+                .setGeneration(exchange.whole("generation"))
+                .setGatewayId(given(exchange, "gateway_id"))
+                .setRetryAgeMs(exchange.retryAgeMillis())
+                .build();
+    }
+
+    /** Saturates, so that the service rejects a length beyond the range of an int too. */
+    private static int prefixLength(long length) {
+        return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, length));
     }
 
     private static int iaid(Exchange exchange) {
@@ -105,15 +121,16 @@ final class JsonRequests {
     }
 
     /** What an allocate would be answered, asked in a query. */
-    static Requests.Foresee foresee(Exchange exchange) {
-        return new Requests.Foresee(
-                given(exchange, "subscriber_id"),
-                given(exchange, "pool_id"),
-                given(exchange, "mac"),
-                given(exchange, "duid"),
-                iaid(exchange),
-                given(exchange, "ip"),
-                exchange.whole("prefix"));
+    static ExplainRequest foresee(Exchange exchange) {
+        return ExplainRequest.newBuilder()
+                .setSubscriberId(given(exchange, "subscriber_id"))
+                .setPoolId(given(exchange, "pool_id"))
+                .setMac(given(exchange, "mac"))
+                .setDuid(given(exchange, "duid"))
+                .setIaid(iaid(exchange))
+                .setIp(given(exchange, "ip"))
+                .setPrefixLength(prefixLength(exchange.whole("prefix")))
+                .build();
     }
 
     private static String given(Exchange exchange, String name) {
@@ -193,14 +210,14 @@ final class JsonRequests {
     }
 
     /** {@code session}, as under /api/v1, or {@code ALLOC_TYPE_SESSION}, as in the messages. */
-    private static @Nullable AllocType type(String text) {
+    private static AllocType type(String text) {
         String upper = text.toUpperCase(Locale.ROOT);
         String name = upper.startsWith(TYPE_PREFIX) ? upper.substring(TYPE_PREFIX.length()) : upper;
         return switch (name) {
-            case "", "UNSPECIFIED" -> null;
-            case "SESSION" -> AllocType.SESSION;
-            case "STICKY" -> AllocType.STICKY;
-            case "PERMANENT" -> AllocType.PERMANENT;
+            case "", "UNSPECIFIED" -> AllocType.ALLOC_TYPE_UNSPECIFIED;
+            case "SESSION" -> AllocType.ALLOC_TYPE_SESSION;
+            case "STICKY" -> AllocType.ALLOC_TYPE_STICKY;
+            case "PERMANENT" -> AllocType.ALLOC_TYPE_PERMANENT;
             default ->
                 throw Problem.field("alloc_type", "must be session, sticky or permanent")
                         .exception();

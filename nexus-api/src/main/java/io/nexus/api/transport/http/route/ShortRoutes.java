@@ -3,11 +3,14 @@ package io.nexus.api.transport.http.route;
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
-import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.Found;
 import io.nexus.api.transport.http.json.JsonFields;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ConfirmRequest;
+import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.api.v1.RenewRequest;
 import java.util.concurrent.CompletableFuture;
 
 /** The short routes: the gRPC messages as JSON, under the same names. */
@@ -31,16 +34,16 @@ public final class ShortRoutes {
     }
 
     private void allocate(Exchange exchange) {
-        Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.answer(allocations.allocate(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), granted -> {
+        AllocateRequest request = JsonRequests.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
+        exchange.answer(allocations.allocate(request, exchange.deadlineNanos()), granted -> {
             exchange.token(granted.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
         });
     }
 
     private void offer(Exchange exchange) {
-        Requests.Allocate request = JsonRequests.allocate(exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.answer(allocations.offer(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), granted -> {
+        AllocateRequest request = JsonRequests.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
+        exchange.answer(allocations.offer(request, exchange.deadlineNanos()), granted -> {
             exchange.token(granted.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
         });
@@ -48,18 +51,17 @@ public final class ShortRoutes {
 
     private void confirm(Exchange exchange) {
         JsonFields body = exchange.body();
-        Requests.Confirm request = JsonRequests.confirm(body.text("subscriber_id"), body, "ttl_seconds");
-        exchange.answer(
-                allocations.confirm(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), confirmed -> {
-                    exchange.token(confirmed.token());
-                    exchange.json(200, ProtoJson.of(ProtoMapper.response(confirmed)));
-                });
+        ConfirmRequest request = JsonRequests.confirm(exchange, body.text("subscriber_id"), body, "ttl_seconds");
+        exchange.answer(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
+            exchange.token(confirmed.token());
+            exchange.json(200, ProtoJson.of(ProtoMapper.response(confirmed)));
+        });
     }
 
     private void decline(Exchange exchange) {
         JsonFields body = exchange.body();
-        Requests.Release request = JsonRequests.release(body.text("subscriber_id"), body);
-        exchange.answer(allocations.decline(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), declined -> {
+        ReleaseRequest request = JsonRequests.release(exchange, body.text("subscriber_id"), body);
+        exchange.answer(allocations.decline(request, exchange.deadlineNanos()), declined -> {
             exchange.token(declined.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(declined)));
         });
@@ -67,8 +69,8 @@ public final class ShortRoutes {
 
     private void release(Exchange exchange) {
         JsonFields body = exchange.body();
-        Requests.Release request = JsonRequests.release(body.text("subscriber_id"), body);
-        exchange.answer(allocations.release(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), released -> {
+        ReleaseRequest request = JsonRequests.release(exchange, body.text("subscriber_id"), body);
+        exchange.answer(allocations.release(request, exchange.deadlineNanos()), released -> {
             exchange.token(released.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(released)));
         });
@@ -76,17 +78,19 @@ public final class ShortRoutes {
 
     private void renew(Exchange exchange) {
         JsonFields body = exchange.body();
-        Requests.Renew request = new Requests.Renew(
-                body.text("subscriber_id"),
-                body.text("pool_id"),
-                body.text("duid"),
-                JsonRequests.iaid(body),
-                body.whole("ttl_seconds"),
-                body.text("request_id"),
-                body.whole("generation"),
-                body.text("gateway_id"),
-                body.text("circuit_id"));
-        exchange.answer(allocations.renew(request, exchange.retryAgeMillis(), exchange.deadlineNanos()), renewed -> {
+        RenewRequest request = RenewRequest.newBuilder()
+                .setSubscriberId(body.text("subscriber_id"))
+                .setPoolId(body.text("pool_id"))
+                .setDuid(body.text("duid"))
+                .setIaid(JsonRequests.iaid(body))
+                .setTtlSeconds(body.whole("ttl_seconds"))
+                .setRequestId(body.text("request_id"))
+                .setGeneration(body.whole("generation"))
+                .setGatewayId(body.text("gateway_id"))
+                .setCircuitId(body.text("circuit_id"))
+                .setRetryAgeMs(exchange.retryAgeMillis())
+                .build();
+        exchange.answer(allocations.renew(request, exchange.deadlineNanos()), renewed -> {
             exchange.token(renewed.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(renewed)));
         });

@@ -1,0 +1,59 @@
+package io.nexus.api.service.allocation;
+
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+
+/**
+ * A validated release or decline request.
+ *
+ * @param identity the identity as the caller spelled it
+ * @param poolId the id of a pool or a pool group
+ * @param ip the address that the caller expects; empty for any
+ * @param generation the allocation generation that the caller expects; 0 for any
+ * @param bng the caller's BNG, whose request must not end an allocation that has moved to another BNG; empty for any
+ */
+record ReleaseSpec(
+        Identity identity,
+        String poolId,
+        boolean isDecline,
+        String ip,
+        int generation,
+        String bng,
+        Idempotency idempotency) {
+    /** Throws a {@code ProblemException} for the first invalid field. */
+    static ReleaseSpec of(ReleaseRequest request, boolean isDecline, int featureLevel) {
+        return new ReleaseSpec(
+                RequestValidator.identity(
+                        request.getSubscriberId(), request.getDuid(), request.getIaid(), featureLevel),
+                RequestValidator.pool("pool_id", request.getPoolId()),
+                isDecline,
+                request.getIp(),
+                RequestValidator.generation(request.getGeneration()),
+                RequestValidator.gateway(request.getGatewayId()),
+                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()));
+    }
+
+    /** The kind of request. It is hashed into the command id, so it must never change. */
+    String kind() {
+        return isDecline ? "decline" : "release";
+    }
+
+    /**
+     * Builds the command for one pool.
+     *
+     * @param holder the identity with the stored spelling of the subscriber id
+     * @param defaultGeneration applies if the request names no generation; 0 for any
+     */
+    Command command(PoolEntry pool, Identity holder, int defaultGeneration) {
+        Prefix prefix = RequestValidator.requested(ip, pool.spec());
+        int expected = generation == 0 ? defaultGeneration : generation;
+        return isDecline
+                ? new Command.Decline(pool.instance(), holder, prefix, expected, bng)
+                : new Command.Release(pool.instance(), holder, prefix, expected, bng);
+    }
+}
