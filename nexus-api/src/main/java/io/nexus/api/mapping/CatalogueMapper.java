@@ -17,7 +17,7 @@ public final class CatalogueMapper {
 
     public static Group group(GroupView view, List<PoolView> members) {
         return group(view).toBuilder()
-                .addAllMembers(members.stream().map(ProtoMapper::pool).toList())
+                .addAllMembers(members.stream().map(PoolMapper::pool).toList())
                 .build();
     }
 

@@ -22,6 +22,7 @@ import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Prefix;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,24 @@ import org.jspecify.annotations.Nullable;
 public final class PoolMapper {
     private PoolMapper() {}
 
+    public static Requests.NewPool request(PoolSpec spec) {
+        return new Requests.NewPool(
+                spec.getId(),
+                spec.getCidr(),
+                spec.getPrefixLength(),
+                spec.getGateway(),
+                spec.getExclusionsList(),
+                spec.getDnsList(),
+                spec.getSpace(),
+                spec.getDefaultTtlSeconds(),
+                spec.getMetadataMap(),
+                terms(spec),
+                Integer.toUnsignedLong(spec.getReplicas()),
+                new Requests.PoolOptions(spec.getRange(), spec.getAllAddresses(), spec.getRadiusAttribute()));
+    }
+
     public static Requests.PoolChange request(UpdatePoolRequest request) {
-        return new Requests.PoolChange(ProtoMapper.request(request.getSpec()), new TreeSet<>(request.getFieldsList()));
+        return new Requests.PoolChange(request(request.getSpec()), new TreeSet<>(request.getFieldsList()));
     }
 
     public static Requests.Reserve request(ReserveRequest request) {
@@ -44,9 +61,48 @@ public final class PoolMapper {
                 request.getIaid());
     }
 
+    public static Pool pool(PoolView view) {
+        Pool.Builder pool = Pool.newBuilder()
+                .setSpec(spec(view.entry().spec()))
+                .setInstance(view.entry().instance())
+                .setSegment(view.entry().segment())
+                .setSize(view.use().size())
+                .setAllocated(view.use().allocated())
+                .setUtilization(view.utilization())
+                .setState(view.state())
+                .setResting(view.use().resting())
+                .setThresholdCrossed(view.use().crossed())
+                .setForecast(forecast(view.forecast()));
+        if (view.node() != null) {
+            pool.setNode(view.node());
+        }
+        if (view.entry().spec().extent().shrinksTo() != null) {
+            pool.setShrinking(shrinking(view));
+        }
+        String owner = view.owner();
+        return (owner == null ? pool : pool.setOwner(owner)).build();
+    }
+
+    public static PoolSpec spec(io.nexus.statemachine.model.PoolSpec spec) {
+        PoolSpec.Builder builder = PoolSpec.newBuilder()
+                .setId(spec.id())
+                .setCidr(spec.subnet().toString())
+                .setPrefixLength(spec.unitLength())
+                .setSpace(spec.space())
+                .setDefaultTtlSeconds(spec.defaultTtlSeconds())
+                .setReplicas(spec.replicas())
+                .putAllMetadata(spec.metadata());
+        spec.exclusions().forEach(range -> builder.addExclusions(range.toString()));
+        spec.dns().forEach(server -> builder.addDns(server.address()));
+        put(spec.terms(), builder);
+        put(spec.options(), builder);
+        Prefix gateway = spec.gateway();
+        return (gateway == null ? builder : builder.setGateway(gateway.address())).build();
+    }
+
     /** What a write answers with. */
     public static Pool written(PoolView pool, Token token) {
-        return ProtoMapper.pool(pool).toBuilder().setToken(token.encode()).build();
+        return pool(pool).toBuilder().setToken(token.encode()).build();
     }
 
     public static ReserveResponse changed(boolean changed, Token token) {
@@ -76,7 +132,7 @@ public final class PoolMapper {
                 .build();
     }
 
-    static Requests.Terms terms(PoolSpec spec) {
+    private static Requests.Terms terms(PoolSpec spec) {
         return new Requests.Terms(
                 policy(spec.getPolicy()),
                 holdPolicy(spec.getHoldPolicy()),
@@ -91,7 +147,7 @@ public final class PoolMapper {
                 spec.hasThresholdHysteresis() ? Integer.toUnsignedLong(spec.getThresholdHysteresis()) : null);
     }
 
-    static void put(PoolTerms terms, PoolSpec.Builder spec) {
+    private static void put(PoolTerms terms, PoolSpec.Builder spec) {
         spec.setPolicyValue(terms.policy().code())
                 .setHoldPolicyValue(terms.holdPolicy().code())
                 .setHoldSeconds(terms.holdSeconds())
@@ -105,7 +161,7 @@ public final class PoolMapper {
                 .setThresholdHysteresis(terms.thresholds().hysteresis());
     }
 
-    static void put(PoolOptions options, PoolSpec.Builder spec) {
+    private static void put(PoolOptions options, PoolSpec.Builder spec) {
         spec.setAllAddresses(options.allAddresses());
         if (options.range() != null) {
             spec.setRange(options.range().addresses().firstToLast());
@@ -115,7 +171,7 @@ public final class PoolMapper {
         }
     }
 
-    static Shrinking shrinking(PoolService.PoolView view) {
+    private static Shrinking shrinking(PoolService.PoolView view) {
         long last = view.lastEndMillis();
         PoolRange range = view.entry().spec().range();
         return Shrinking.newBuilder()
@@ -126,7 +182,7 @@ public final class PoolMapper {
                 .build();
     }
 
-    static Forecast forecast(PoolForecast forecast) {
+    private static Forecast forecast(PoolForecast forecast) {
         Forecast.Builder told = Forecast.newBuilder()
                 .setObservedSeconds(forecast.observedSeconds())
                 .setFullInSeconds(forecast.secondsToFull());

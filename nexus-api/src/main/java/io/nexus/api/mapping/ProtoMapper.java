@@ -7,15 +7,12 @@ import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.AllocationService.Released;
 import io.nexus.api.service.allocation.AllocationService.Renewed;
 import io.nexus.api.service.lookup.LookupService.Found;
-import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Consistency;
 import io.nexus.api.v1.LookupResponse;
-import io.nexus.api.v1.Pool;
-import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseResponse;
 import io.nexus.api.v1.RenewResponse;
 import io.nexus.statemachine.model.PoolEntry;
@@ -34,29 +31,9 @@ public final class ProtoMapper {
 
     private ProtoMapper() {}
 
-    /* --------------- requests --------------- */
-
-    public static Requests.NewPool request(PoolSpec spec) {
-        return new Requests.NewPool(
-                spec.getId(),
-                spec.getCidr(),
-                spec.getPrefixLength(),
-                spec.getGateway(),
-                spec.getExclusionsList(),
-                spec.getDnsList(),
-                spec.getSpace(),
-                spec.getDefaultTtlSeconds(),
-                spec.getMetadataMap(),
-                PoolMapper.terms(spec),
-                Integer.toUnsignedLong(spec.getReplicas()),
-                new Requests.PoolOptions(spec.getRange(), spec.getAllAddresses(), spec.getRadiusAttribute()));
-    }
-
     public static Requests.Freshness freshness(Consistency consistency) {
         return new Requests.Freshness(consistency.getToken(), consistency.getMaxStalenessMs(), consistency.getOwner());
     }
-
-    /* --------------- answers --------------- */
 
     public static AllocateResponse response(Granted granted) {
         Allocation allocation = allocation(granted.holding());
@@ -93,45 +70,6 @@ public final class ProtoMapper {
                 .setAnsweredBy(found.answeredBy());
         found.holdings().forEach(holding -> response.addAllocations(allocation(holding)));
         return response.addAllAsOf(AGES.of(found.asOf())).build();
-    }
-
-    public static Pool pool(PoolView view) {
-        Pool.Builder pool = Pool.newBuilder()
-                .setSpec(spec(view.entry().spec()))
-                .setInstance(view.entry().instance())
-                .setSegment(view.entry().segment())
-                .setSize(view.use().size())
-                .setAllocated(view.use().allocated())
-                .setUtilization(view.utilization())
-                .setState(view.state())
-                .setResting(view.use().resting())
-                .setThresholdCrossed(view.use().crossed())
-                .setForecast(PoolMapper.forecast(view.forecast()));
-        if (view.node() != null) {
-            pool.setNode(view.node());
-        }
-        if (view.entry().spec().extent().shrinksTo() != null) {
-            pool.setShrinking(PoolMapper.shrinking(view));
-        }
-        String owner = view.owner();
-        return (owner == null ? pool : pool.setOwner(owner)).build();
-    }
-
-    public static PoolSpec spec(io.nexus.statemachine.model.PoolSpec spec) {
-        PoolSpec.Builder builder = PoolSpec.newBuilder()
-                .setId(spec.id())
-                .setCidr(spec.subnet().toString())
-                .setPrefixLength(spec.unitLength())
-                .setSpace(spec.space())
-                .setDefaultTtlSeconds(spec.defaultTtlSeconds())
-                .setReplicas(spec.replicas())
-                .putAllMetadata(spec.metadata());
-        spec.exclusions().forEach(range -> builder.addExclusions(range.toString()));
-        spec.dns().forEach(server -> builder.addDns(server.address()));
-        PoolMapper.put(spec.terms(), builder);
-        PoolMapper.put(spec.options(), builder);
-        Prefix gateway = spec.gateway();
-        return (gateway == null ? builder : builder.setGateway(gateway.address())).build();
     }
 
     public static Allocation allocation(AllocationView holding) {

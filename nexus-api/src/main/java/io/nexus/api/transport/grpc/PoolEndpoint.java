@@ -38,7 +38,7 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         Calls.answer(
                 observer,
                 () -> pools.create(
-                        ProtoMapper.request(request.getSpec()),
+                        PoolMapper.request(request.getSpec()),
                         request.getNode(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         deadline),
@@ -51,7 +51,7 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
         Calls.answer(
                 observer,
                 () -> reader.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
-                seen -> ProtoMapper.pool(seen.pools().get(0)).toBuilder()
+                seen -> PoolMapper.pool(seen.pools().get(0)).toBuilder()
                         .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
                         .build());
     }
@@ -63,8 +63,7 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                 observer,
                 () -> reader.list(request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline),
                 seen -> ListPoolsResponse.newBuilder()
-                        .addAllPools(
-                                seen.pools().stream().map(ProtoMapper::pool).toList())
+                        .addAllPools(seen.pools().stream().map(PoolMapper::pool).toList())
                         .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
                         .setAnsweredBy(pools.ages().selfId())
                         .build());

@@ -1,6 +1,7 @@
 package io.nexus.api.transport.grpc;
 
 import io.nexus.api.mapping.CatalogueMapper;
+import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.v1.AddressConflict;
 import io.nexus.api.v1.Change;
@@ -99,7 +100,7 @@ final class WatchMapper {
                             .setReporter(party(conflict.reporter())));
         } else if (value instanceof Watched.Configured configured) {
             out.setPool(Pool.newBuilder()
-                    .setSpec(ProtoMapper.spec(configured.pool().spec()))
+                    .setSpec(PoolMapper.spec(configured.pool().spec()))
                     .setInstance(configured.pool().instance())
                     .setSegment(configured.pool().segment()));
         } else if (value instanceof Watched.Level level) {
