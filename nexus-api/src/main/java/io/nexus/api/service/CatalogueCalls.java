@@ -4,7 +4,6 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
-import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ public record CatalogueCalls(CommandRouter router, CommandIds ids) {
                 router.submit(META_SEGMENT, commandId, idempotency.once(router, command, request), deadlineNanos);
     }
 
-    /** Every command of a call has the same id. Read the result with {@link PoolCommands#accepted}. */
+    /** Every command of a call has the same id. Read the result with {@link Outcomes#accepted}. */
     public interface Call {
         CompletableFuture<CommandResult> submit(Command command);
     }

@@ -1,5 +1,6 @@
 package io.nexus.api.service.allocation;
 
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupView;
@@ -25,7 +26,6 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -57,8 +57,7 @@ public final class BindingSweeper implements AutoCloseable {
     private final String selfId;
     private final Map<Integer, byte[]> next = new HashMap<>();
     private final Map<ByteBuffer, Long> goneSince = new HashMap<>();
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "claim-sweep"));
+    private final ScheduledExecutorService thread = Threads.named("claim-sweep").scheduler();
 
     public BindingSweeper(
             NodeStore store,

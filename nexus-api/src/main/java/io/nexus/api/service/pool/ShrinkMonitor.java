@@ -1,5 +1,6 @@
 package io.nexus.api.service.pool;
 
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
@@ -7,7 +8,6 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,7 @@ public final class ShrinkMonitor implements AutoCloseable {
     private final ShrinkLeaseTracker leaving;
     private final String selfId;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "shrink-watch"));
+            Threads.named("shrink-watch").scheduler();
 
     /** @param leaving where it writes down what it finds out */
     public ShrinkMonitor(

@@ -2,6 +2,7 @@ package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * {@code nexus.v1.StreamService}: many calls on one stream. What a call costs beyond its work is a share of a message, and
@@ -25,11 +25,7 @@ import java.util.concurrent.Executors;
 public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBase implements AutoCloseable {
     private final StreamedCalls calls;
     private final Means means;
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "stream-writer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService writer = Threads.daemons("stream-writer").fixedPool(1);
     private final Set<CallStream> streams = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
