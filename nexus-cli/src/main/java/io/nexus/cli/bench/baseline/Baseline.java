@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.cli.bench.report.ReportJson;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,6 +86,6 @@ public record Baseline(String note, Map<Ratio, Entry> ratios) {
             }
         }
         root.put("ratios", entries);
-        return ProtoJson.write(root);
+        return JsonOutput.write(root);
     }
 }

@@ -3,7 +3,7 @@ package io.nexus.cli.bench.report;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.common.Version;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ public final class ReportJson {
     private ReportJson() {}
 
     public static String write(BenchReport report) {
-        return ProtoJson.write(tree(report));
+        return JsonOutput.write(tree(report));
     }
 
     static Map<String, Object> tree(BenchReport report) {

@@ -2,7 +2,7 @@ package io.nexus.cli.bench.rivals;
 
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.report.ReportJson;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -88,7 +88,7 @@ public final class ComparisonReport {
         root.put("pools", settings.pools());
         root.put("systems", rows.stream().map(this::tree).toList());
         root.put("notes", notes);
-        return ProtoJson.write(root);
+        return JsonOutput.write(root);
     }
 
     private Map<String, Object> tree(Comparison.Row row) {

@@ -8,7 +8,7 @@ import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.Texts;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.Export;
@@ -110,7 +110,7 @@ public final class AllocationsCommand implements Callable<Integer> {
             AllocationPages pages = new AllocationPages(client);
             switch (output) {
                 case table -> table(client, pages, filter);
-                case json -> pages.each(filter, limit, row -> cluster.out().println(ProtoJson.line(row)));
+                case json -> pages.each(filter, limit, row -> cluster.out().println(JsonOutput.line(row)));
                 case csv -> {
                     Export export = new Export(cluster.out(), Export.Format.csv);
                     export.head(Export.Kind.ALLOCATION);

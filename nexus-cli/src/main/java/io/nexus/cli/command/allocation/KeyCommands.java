@@ -1,5 +1,7 @@
 package io.nexus.cli.command.allocation;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.v1.GetKeyRequest;
 import io.nexus.api.v1.GetKeyResponse;
 import io.nexus.api.v1.KeyEntry;
@@ -8,10 +10,9 @@ import io.nexus.api.v1.ListKeysResponse;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,20 +43,22 @@ public final class KeyCommands {
             GetKeyResponse response = server.call(client ->
                     client.getKey(GetKeyRequest.newBuilder().setKey(key).build()));
             if (server.json()) {
-                server.print(ProtoJson.write(tree(response)));
+                server.print(JsonOutput.write(tree(response)));
             } else {
                 server.print(
-                        response.getFound() ? ProtoJson.pretty(response.getJson()) : "not found: " + response.getKey());
+                        response.getFound()
+                                ? JsonOutput.pretty(response.getJson())
+                                : "not found: " + response.getKey());
                 server.print(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
             }
             return (response.getFound() ? ExitCode.OK : ExitCode.NOT_FOUND).code();
         }
 
-        private static Map<String, Object> tree(GetKeyResponse response) {
-            Map<String, Object> tree = ProtoJson.tree(response);
+        private static ObjectNode tree(GetKeyResponse response) {
+            ObjectNode tree = ProtoJson.of(response);
             tree.remove("json");
             if (response.getFound()) {
-                tree.put("value", ProtoJson.parsed(response.getJson()));
+                tree.set("value", JsonOutput.parsed(response.getJson()));
             }
             return tree;
         }

@@ -16,7 +16,7 @@ import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.command.pool.PoolCommand;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -133,7 +133,7 @@ public final class WatchCommand implements Callable<Integer> {
     private void print(WatchResponse event) {
         if (server.json()) {
             if (!event.hasProgress() || count == Long.MAX_VALUE) {
-                line(ProtoJson.line(event));
+                line(JsonOutput.line(event));
             }
             return;
         }

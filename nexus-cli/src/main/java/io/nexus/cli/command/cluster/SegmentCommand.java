@@ -16,7 +16,7 @@ import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -122,7 +122,7 @@ public final class SegmentCommand {
             hopeless |= event.getSurvey().getVerdict().equals("HOPELESS");
             lost |= event.getSurvey().getVerdict().equals("LOST");
             if (server.json()) {
-                server.print(ProtoJson.line(event));
+                server.print(JsonOutput.line(event));
             } else if (event.hasSurvey()) {
                 print(event.getSurvey());
             } else if (event.hasProgress()) {

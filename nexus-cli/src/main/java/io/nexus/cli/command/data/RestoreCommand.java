@@ -7,7 +7,7 @@ import io.nexus.cli.backup.RestoreRun;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -117,7 +117,7 @@ public final class RestoreCommand implements Callable<Integer> {
             json.put("directory", backup.directory().toString());
             json.put("cluster", cluster);
             json.put("made_at", madeAt);
-            server.print(ProtoJson.write(json));
+            server.print(JsonOutput.write(json));
         } else {
             server.print("whole: " + backup.directory() + " of cluster " + cluster + ", made at " + madeAt);
         }
@@ -132,7 +132,7 @@ public final class RestoreCommand implements Callable<Integer> {
         json.put("conflicts", leftOut.count());
         json.put("conflicts_before", result.earlier());
         json.put("conflicts_file", leftOut.count() == 0 ? "" : leftOut.path().toString());
-        server.print(ProtoJson.write(json));
+        server.print(JsonOutput.write(json));
     }
 
     private void print(RestoreRun.Result result, ConflictFile leftOut) {

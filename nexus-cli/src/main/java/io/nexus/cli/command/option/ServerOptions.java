@@ -5,7 +5,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Colors;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -105,7 +105,7 @@ public final class ServerOptions {
     }
 
     public void show(Message message) {
-        print(ProtoJson.print(message));
+        print(JsonOutput.print(message));
     }
 
     public void show(Table table) {

@@ -11,7 +11,7 @@ import io.nexus.api.v1.RecordVersion;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
-import io.nexus.cli.output.ProtoJson;
+import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class RecordVerbs {
 
         final void show(Message record) {
             if (server.json()) {
-                server.print(ProtoJson.pretty(ProtoJson.line(record))); // without as_of where there is none
+                server.print(JsonOutput.pretty(JsonOutput.line(record))); // without as_of where there is none
             } else {
                 server.show(table(type().word(), record, server.names()));
             }
@@ -182,7 +182,7 @@ final class RecordVerbs {
             Message answer = server.call(client -> type().list().send(client.records(), request));
             List<? extends Message> items = RecordType.items(answer);
             if (server.json()) {
-                server.print(ProtoJson.pretty(ProtoJson.line(answer)));
+                server.print(JsonOutput.pretty(JsonOutput.line(answer)));
                 return 0;
             }
             if (items.isEmpty()) {
