@@ -7,11 +7,9 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.history.HistoryReader.Past;
-import io.nexus.api.service.read.BarrierReader;
-import io.nexus.api.service.read.BarrierReader.Level;
-import io.nexus.api.service.read.LocalReplicas;
 import io.nexus.api.service.read.LookupQuery;
-import io.nexus.api.service.read.PartialLookupResult.Part;
+import io.nexus.api.service.read.ReadCoordinator;
+import io.nexus.api.service.read.ReadCoordinator.LocalRead;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReadSources;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -35,16 +33,14 @@ public final class HistoryLookup {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final ReadSources sources;
-    private final LocalReplicas copies;
-    private final BarrierReader level;
+    private final ReadCoordinator coordinator;
     private final Executor executor;
     private final HistoryReader reader;
 
     /** @param executor reads the store and may block */
-    public HistoryLookup(ReadSources sources, LocalReplicas copies, BarrierReader level, Executor executor) {
+    public HistoryLookup(ReadSources sources, ReadCoordinator coordinator, Executor executor) {
         this.sources = sources;
-        this.copies = copies;
-        this.level = level;
+        this.coordinator = coordinator;
         this.executor = executor;
         this.reader = new HistoryReader(sources.store());
     }
@@ -53,7 +49,8 @@ public final class HistoryLookup {
         return CompletableFuture.supplyAsync(() -> demand.strict() ? null : atHand(question), executor)
                 .thenCompose(found -> found != null
                         ? CompletableFuture.completedFuture(found)
-                        : level.read(
+                        : coordinator
+                                .readAfterBarrier(
                                         LookupQuery.byAddress(question.space(), question.address()),
                                         demand,
                                         () -> concerned(question),
@@ -69,18 +66,14 @@ public final class HistoryLookup {
                 || !concerned.stream().allMatch(segment -> hasAllBefore(segment, question.toMillis()))) {
             return null;
         }
-        List<Part> before = concerned.stream().map(copies::part).toList(); // the rows are at least of then
-        Past past = read(question);
-        long now = System.nanoTime();
-        return past.tenures().isEmpty()
-                ? null
-                : answer(past, before.stream().map(part -> part.asOf(now)).toList());
+        LocalRead<Past> found = coordinator.readLocal(concerned, () -> read(question));
+        return found.value().tenures().isEmpty() ? null : answer(found.value(), found.positions());
     }
 
     /** What a segment's log decides later, it stamps with no earlier time than the last step's. */
     private boolean hasAllBefore(int segment, long millis) {
         Position position = sources.store().segment(segment).position();
-        return copies.intact(segment) && position != null && position.clockMillis() >= millis;
+        return sources.intact().test(segment) && position != null && position.clockMillis() >= millis;
     }
 
     private Past read(HistoryQuery question) {
@@ -110,17 +103,17 @@ public final class HistoryLookup {
     }
 
     /** That nobody had it is said only by copies that are level with their owners. */
-    private static HistoryResult certain(Level<Past> found) {
-        if (found.read().tenures().isEmpty() && !found.behind().isEmpty()) {
+    private static HistoryResult certain(LocalRead<Past> found) {
+        if (found.value().tenures().isEmpty() && !found.lagging().isEmpty()) {
             throw Problem.retry(
                             Reason.OWNER_UNREACHABLE,
                             RETRY_AFTER,
                             "nobody is known here to have had it, and this node's copy of segment %d may be behind its"
                                     + " owner: try again in a second, or ask another node",
-                            found.behind().iterator().next())
+                            found.lagging().iterator().next())
                     .exception();
         }
-        return answer(found.read(), found.asOf());
+        return answer(found.value(), found.positions());
     }
 
     private static HistoryResult answer(Past past, List<ReadPosition> asOf) {

@@ -1,6 +1,7 @@
 package io.nexus.api.service.lookup;
 
 import static io.nexus.api.common.concurrent.Futures.guarded;
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.HistoryQuery;
@@ -9,22 +10,13 @@ import io.nexus.api.service.history.HistoryLookup;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
-import io.nexus.api.service.read.BarrierReader;
 import io.nexus.api.service.read.ConsistencyTokenValidator;
-import io.nexus.api.service.read.LeaderReads;
-import io.nexus.api.service.read.LinearizableReader;
-import io.nexus.api.service.read.LocalReplicas;
 import io.nexus.api.service.read.LookupQuery;
 import io.nexus.api.service.read.LookupResult;
-import io.nexus.api.service.read.ReadBarrier;
-import io.nexus.api.service.read.ReadBarrierBatcher;
+import io.nexus.api.service.read.ReadCoordinator;
 import io.nexus.api.service.read.ReadSources;
-import io.nexus.api.service.read.StoreReader;
-import io.nexus.crdt.Token;
-import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,48 +43,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalLookups implements Lookups {
     /** Which pools there are is known from there: an address without a pool is as fresh as that. */
-    private static final Set<Integer> CATALOGUE = Set.of(0);
+    private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
 
     private final ReadSources sources;
     private final Executor executor;
-    private final StoreReader reader;
-    private final LocalReplicas copies;
+    private final ReadCoordinator coordinator;
     private final UnitReader unitReader;
-    private final LeaderReads owners;
-    private final ReadBarrier levelCopies;
-    private final ReadBarrierBatcher sharedLevel;
-    private final BarrierReader level;
     private final HistoryLookup past;
-    private volatile @Nullable Planned planned;
-
-    /** The segments of a plan, so that not every lookup counts them. */
-    private record Planned(ClusterPlan plan, Set<Integer> segments) {}
 
     /** @param executor reads the store and may block; futures complete on it, or on gRPC's threads */
     public LocalLookups(ReadSources sources, Executor executor) {
         this.sources = sources;
         this.executor = executor;
-        this.reader = new StoreReader(sources.store(), sources.directory());
-        this.copies = new LocalReplicas(sources, reader);
+        this.coordinator = new ReadCoordinator(sources, executor);
         this.unitReader = new UnitReader(sources.store(), sources.directory());
-        LinearizableReader self = new LinearizableReader(reader, sources.groups(), sources.proof(), executor);
-        this.owners = new LeaderReads(
-                sources.peers(),
-                sources.groups(),
-                self,
-                () -> sources.cluster().plan().clusterId(),
-                executor);
-        this.levelCopies = new ReadBarrier(sources, copies, owners, executor);
-        this.sharedLevel = new ReadBarrierBatcher(levelCopies::soon);
-        this.level = new BarrierReader(copies, levelCopies, executor);
-        this.past = new HistoryLookup(sources, copies, level, executor);
+        this.past = new HistoryLookup(sources, coordinator, executor);
     }
 
     @Override
     public CompletableFuture<LookupResult> bySubscriber(
             String subscriber, @Nullable String poolId, ReadConsistency demand, long deadlineNanos) {
         @Nullable PoolEntry pool = poolId == null ? null : sources.directory().byId(poolId);
-        return look(LookupQuery.byAnySpelling(subscriber, poolId), pool, demand, deadlineNanos);
+        return coordinator.lookup(LookupQuery.byAnySpelling(subscriber, poolId), pool, demand, deadlineNanos);
     }
 
     @Override
@@ -102,10 +74,7 @@ public final class LocalLookups implements Lookups {
                 .filter(Objects::nonNull)
                 .map(PoolEntry::segment)
                 .collect(Collectors.toCollection(TreeSet::new));
-        LookupQuery inquiry = LookupQuery.byAnySpelling(subscriber, null);
-        LookupResult found = run(new LookupRun.Question(
-                        inquiry, concerned, segments(), ReadConsistency.LOCAL, System.nanoTime()))
-                .atHand();
+        LookupResult found = coordinator.lookupCached(LookupQuery.byAnySpelling(subscriber, null), concerned);
         return Optional.ofNullable(found)
                 .map(answer -> new LookupResult(
                         answer.allocations().stream()
@@ -119,15 +88,12 @@ public final class LocalLookups implements Lookups {
     public CompletableFuture<LookupResult> byAddress(
             String space, Prefix address, ReadConsistency demand, long deadlineNanos) {
         @Nullable PoolEntry pool = sources.directory().containing(space, address);
-        return look(LookupQuery.byAddress(space, address), pool, demand, deadlineNanos);
+        return coordinator.lookup(LookupQuery.byAddress(space, address), pool, demand, deadlineNanos);
     }
 
     @Override
     public CompletableFuture<LookupResult> known(String subscriber) {
-        Set<Integer> all = segments();
-        LookupRun run = run(new LookupRun.Question(
-                LookupQuery.bySubscriber(subscriber, null), all, all, ReadConsistency.LOCAL, System.nanoTime()));
-        return here(run::known);
+        return here(() -> coordinator.lookupLocal(LookupQuery.bySubscriber(subscriber, null)));
     }
 
     @Override
@@ -155,11 +121,7 @@ public final class LocalLookups implements Lookups {
     @Override
     public CompletableFuture<Map<Integer, Long>> level(
             ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
-        return guarded(() -> {
-            ConsistencyTokenValidator.requireSegment(
-                    demand.token(), sources.cluster().plan());
-            return levelCopies.demanded(demand, segments, Map.of(), deadlineNanos);
-        });
+        return coordinator.level(demand, segments, deadlineNanos);
     }
 
     @Override
@@ -179,7 +141,7 @@ public final class LocalLookups implements Lookups {
     public CompletableFuture<Explanation> explain(String subscriber, long deadlineNanos) {
         return explain(
                 LookupQuery.bySubscriber(subscriber, null),
-                this::segments,
+                coordinator::allSegments,
                 () -> unitReader.bySubscriber(subscriber),
                 deadlineNanos);
     }
@@ -189,8 +151,9 @@ public final class LocalLookups implements Lookups {
             Supplier<Set<Integer>> concerned,
             Supplier<List<UnitView>> reading,
             long deadlineNanos) {
-        return level.read(inquiry, ReadConsistency.LOCAL, concerned, reading, deadlineNanos)
-                .thenApply(found -> new Explanation(found.read(), found.asOf()));
+        return coordinator
+                .readAfterBarrier(inquiry, ReadConsistency.LOCAL, concerned, reading, deadlineNanos)
+                .thenApply(found -> new Explanation(found.value(), found.positions()));
     }
 
     @Override
@@ -210,34 +173,5 @@ public final class LocalLookups implements Lookups {
         } catch (ProblemException e) { // they have too much to do
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    private Set<Integer> segments() {
-        ClusterPlan plan = sources.cluster().plan();
-        Planned known = planned;
-        if (known == null || known.plan != plan) {
-            known = new Planned(
-                    plan,
-                    Collections.unmodifiableSet(
-                            new TreeSet<>(plan.segments().boxed().toList())));
-            planned = known;
-        }
-        return known.segments;
-    }
-
-    private CompletableFuture<LookupResult> look(
-            LookupQuery inquiry, @Nullable PoolEntry pool, ReadConsistency demand, long deadlineNanos) {
-        Set<Integer> all = segments();
-        Token token = demand.token();
-        Set<Integer> concerned = pool == null ? all : Set.of(pool.segment());
-        return guarded(() -> {
-            ConsistencyTokenValidator.requireSegment(token, sources.cluster().plan());
-            return run(new LookupRun.Question(inquiry.reflecting(token), concerned, all, demand, deadlineNanos))
-                    .answer();
-        });
-    }
-
-    private LookupRun run(LookupRun.Question question) {
-        return new LookupRun(sources, copies, reader, owners, sharedLevel, executor, question);
     }
 }

@@ -1,9 +1,10 @@
 package io.nexus.api.service.lookup;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.LookupResult;
-import io.nexus.api.service.read.PartialLookupResult;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Allocation;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * blocks.
  */
 public final class PoolGroupLookups {
-    private static final Set<Integer> CATALOGUE = Set.of(0);
+    private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
     private static final ReadConsistency OWNER = new ReadConsistency(null, 0, true);
     /** How long the catalogue's owner is waited for where something was found. */
     private static final long DOUBT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -175,7 +176,7 @@ public final class PoolGroupLookups {
         boolean isMore = isAnyMoreThanOffered(found);
         return found.stream()
                 .filter(allocation -> !isMore || !allocation.stage().isOffer())
-                .sorted(PartialLookupResult.SHOWN_ORDER)
+                .sorted(LookupResult.DISPLAY_ORDER)
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package io.nexus.api.service.query;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.service.AllocationView;
@@ -33,9 +35,6 @@ public final class Queries {
     public static final int PAGE_MAX = 1_000;
     /** Streams under way at one time, or waiting for their owners: each may hold a snapshot, or a thread. */
     public static final int STREAMS_MAX = 8;
-
-    /** Which pools there are is known from there. */
-    private static final int CATALOGUE = 0;
 
     private final ReplicaFreshness ages;
     private final PoolDirectory pools;
@@ -102,7 +101,7 @@ public final class Queries {
         return new Listing(
                 page.holdings(),
                 next == null ? "" : next.text(filter.fingerprint()),
-                ReplicaFreshness.pick(asOf, page.segments().isEmpty() ? Set.of(CATALOGUE) : page.segments()),
+                ReplicaFreshness.pick(asOf, page.segments().isEmpty() ? Set.of(META_SEGMENT) : page.segments()),
                 ages.selfId());
     }
 
@@ -136,7 +135,7 @@ public final class Queries {
         Map<Integer, ReadPosition> now = copies.now();
         List<PoolEntry> wanted = pools(filter, from); // a mistake is told before the first page
         Set<Integer> segments = wanted.stream().map(PoolEntry::segment).collect(Collectors.toSet());
-        segments.add(CATALOGUE);
+        segments.add(META_SEGMENT);
         return new AllocationStream(this, copies, filter, from, ReplicaFreshness.pick(now, segments), streams::release);
     }
 
@@ -157,11 +156,11 @@ public final class Queries {
             }
             PoolUse use = pools.use(pool.instance());
             boolean hasEnded = use != null && use.sealed(); // and may have been created again
-            return hasEnded ? Set.of(pool.segment(), CATALOGUE) : Set.of(pool.segment());
+            return hasEnded ? Set.of(pool.segment(), META_SEGMENT) : Set.of(pool.segment());
         }
         Set<Integer> segments =
                 pools(filter, PageToken.START).stream().map(PoolEntry::segment).collect(Collectors.toSet());
-        segments.add(CATALOGUE);
+        segments.add(META_SEGMENT);
         return segments;
     }
 

@@ -37,7 +37,7 @@ public final class ConsistencyTokenValidator {
     }
 
     /** The owner has everything that was acknowledged before it was asked; what it has not was never acknowledged. */
-    public static void requireWrite(@Nullable Token token, Word word) {
+    static void requireWrite(@Nullable Token token, Word word) {
         if (token == null || token.stream() != word.segment() || word.coverage() == Coverage.SATISFIED) {
             return;
         }
@@ -65,7 +65,7 @@ public final class ConsistencyTokenValidator {
                 .exception();
     }
 
-    public static ProblemException lost(Token token) {
+    static ProblemException lost(Token token) {
         return Problem.of(
                         Reason.WRITE_LOST,
                         "segment %d was rebuilt and may have lost the write that the token names; read without the token,"

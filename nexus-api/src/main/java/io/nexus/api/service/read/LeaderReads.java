@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * election of the next, it is asked for again every {@value #PAUSE_MILLIS} ms, for four seconds at most and within the
  * caller's deadline. Never blocks.
  */
-public final class LeaderReads {
+final class LeaderReads {
     private static final int PAUSE_MILLIS = 150;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -51,7 +51,7 @@ public final class LeaderReads {
     private final AtomicInteger pauses = new AtomicInteger();
 
     /** @param executor goes on after a pause; where it refuses to, the question fails with its refusal */
-    public LeaderReads(
+    LeaderReads(
             Peers peers, RaftGroupView groups, LinearizableReader self, Supplier<String> clusterId, Executor executor) {
         this.peers = peers;
         this.groups = groups;
@@ -61,10 +61,10 @@ public final class LeaderReads {
     }
 
     /** @param otherwise the reason to fail with */
-    public record Question(LookupQuery inquiry, Reason otherwise, long deadlineNanos) {}
+    record Question(LookupQuery inquiry, Reason otherwise, long deadlineNanos) {}
 
     /** One confirmed word for each segment, or a failure with the reason that the caller gave. */
-    public CompletableFuture<List<Word>> ask(Question question, Set<Integer> segments) {
+    CompletableFuture<List<Word>> ask(Question question, Set<Integer> segments) {
         return new Asking(question, false).askOwners(segments, 1);
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Reads segments that this node leads, after proving that it still does: what it has applied then holds every write
  * that was answered before the question. Thread-safe; futures complete on the executor.
  */
-public final class LinearizableReader {
+final class LinearizableReader {
     private static final Logger LOG = LoggerFactory.getLogger(LinearizableReader.class);
 
     private final StoreReader reader;
@@ -30,7 +30,7 @@ public final class LinearizableReader {
     private final LeadershipCheck proof;
     private final Executor executor;
 
-    public LinearizableReader(StoreReader reader, RaftGroupView groups, LeadershipCheck proof, Executor executor) {
+    LinearizableReader(StoreReader reader, RaftGroupView groups, LeadershipCheck proof, Executor executor) {
         this.reader = reader;
         this.groups = groups;
         this.proof = proof;
@@ -43,7 +43,7 @@ public final class LinearizableReader {
      * @param poolOpen the pool that was asked for, or one that contains the address, is open in this segment
      * @param coverage of the write that was named, if it is one of this segment
      */
-    public record Word(
+    record Word(
             int segment,
             boolean confirmed,
             List<Allocation> allocations,

@@ -1,89 +1,153 @@
 package io.nexus.api.service.read;
 
-import io.nexus.api.raft.RaftGroupView.GroupState;
-import io.nexus.api.service.read.PartialLookupResult.Part;
+import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.raft.RaftGroupView;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.ClusterPlan;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** This node's copies of the segments: how far each is, and how old at most. Thread-safe; blocks on disk. */
-public final class LocalReplicas {
-    /**
-     * For so long a copy's age and role are told again to those who set no limit. What was true then stays true: the rows
-     * are read later and can only be newer. Asking Raft for every segment would cost more than the rest of a lookup.
-     */
-    private static final long KEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+/**
+ * Reports the position, role and staleness of this node's replicas. Callers take that state before they read rows, so
+ * the rows are at least as new as reported.
+ *
+ * <p>Querying Raft for every segment would cost more than the rest of a lookup, so lookups without a consistency
+ * requirement share briefly cached state. A cached staleness stays a valid bound, because a replica only advances.
+ * Thread-safe.
+ */
+final class LocalReplicas {
+    /** How long the role and staleness of one replica are reused. */
+    private static final long STATE_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private final ReadSources sources;
+    /** How long the positions of all replicas are reused as one list. */
+    private static final long SUMMARY_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final ClusterView cluster;
+    private final RaftGroupView raftGroups;
+    private final IntPredicate intact;
     private final StoreReader reader;
-    private final Map<Integer, Seen> kept = new ConcurrentHashMap<>();
+    private final Map<Integer, CachedState> cachedStates = new ConcurrentHashMap<>();
+    private volatile @Nullable CachedSegments cachedSegments;
+    private volatile @Nullable Summary cachedSummary;
 
-    private record Seen(long nanos, Part part) {}
+    private record CachedState(long takenAtNanos, SegmentRead state) {}
 
-    /** For so long the ages of all segments are told together to those who find something and set no limit. */
-    private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private record CachedSegments(ClusterPlan topology, Set<Integer> segments) {}
 
-    private volatile @Nullable Moment moment;
+    /** The state of all replicas. The staleness in {@code positions} is computed for the time when it expires. */
+    private record Summary(Set<Integer> segments, long takenAtNanos, boolean allIntact, List<ReadPosition> positions) {}
 
-    /**
-     * All copies at one moment.
-     *
-     * @param intact every one of them
-     * @param asOf what is read until the next moment is at most this old
-     */
-    public record Moment(Set<Integer> segments, long nanos, boolean intact, List<ReadPosition> asOf) {}
-
-    public LocalReplicas(ReadSources sources, StoreReader reader) {
-        this.sources = sources;
+    LocalReplicas(ClusterView cluster, RaftGroupView raftGroups, IntPredicate intact, StoreReader reader) {
+        this.cluster = cluster;
+        this.raftGroups = raftGroups;
+        this.intact = intact;
         this.reader = reader;
     }
 
-    /** A copy, without rows. Rows that are read afterwards are at least as new as it says. */
-    public Part part(int segment) {
-        long now = System.nanoTime();
-        GroupState group = sources.groups().group(segment);
-        ReplicaRole role =
-                group.leaderReady() ? ReplicaRole.OWNER : group.hosted() ? ReplicaRole.MEMBER : ReplicaRole.FOLLOWER;
-        // The clock, then the age, then the position: each may only be better than the one before says.
-        long staleness = sources.cluster().stalenessMillis(segment);
-        long asOf = now - TimeUnit.MILLISECONDS.toNanos(Math.max(0, staleness));
-        Part part = Part.of(segment, reader.position(segment), role, staleness >= 0, asOf);
-        kept.put(segment, new Seen(now, part));
-        return part;
+    /** Returns every segment except the meta group, as the same object until the topology changes. */
+    Set<Integer> allSegments() {
+        ClusterPlan topology = cluster.plan();
+        CachedSegments cached = cachedSegments;
+        if (cached == null || cached.topology != topology) {
+            cached = new CachedSegments(
+                    topology,
+                    Collections.unmodifiableSet(
+                            new TreeSet<>(topology.segments().boxed().toList())));
+            cachedSegments = cached;
+        }
+        return cached.segments;
+    }
+
+    /** Returns false while the replica is suspected to be corrupt or is being replaced. */
+    boolean isIntact(int segment) {
+        return intact.test(segment);
+    }
+
+    boolean areIntact(Set<Integer> segments) {
+        for (int segment : segments) {
+            if (!isIntact(segment)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
-     * Of all segments, and a millisecond old at most: many lookups share it.
+     * Runs a query against the replicas and returns one entry for each segment. Blocks on disk.
      *
-     * @param all the same object as long as there are no others
+     * @param exactStaleness false to accept cached state, which may overstate the staleness slightly
      */
-    public Moment moment(Set<Integer> all) {
-        long now = System.nanoTime();
-        Moment last = moment;
-        if (last == null || last.segments != all || now - last.nanos >= MOMENT_NANOS) {
-            boolean intact = all.stream().allMatch(this::intact);
-            List<ReadPosition> asOf = all.stream()
-                    .map(segment -> recentPart(segment).asOf(now + MOMENT_NANOS))
-                    .toList();
-            last = new Moment(all, now, intact, asOf);
-            moment = last;
+    Map<Integer, SegmentRead> read(LookupQuery query, Set<Integer> segments, boolean exactStaleness) {
+        Map<Integer, SegmentRead> reads = new TreeMap<>();
+        for (int segment : segments) {
+            reads.put(segment, exactStaleness ? currentState(segment) : recentState(segment));
         }
-        return last;
+        reader.read(query, segments)
+                .forEach((segment, found) ->
+                        reads.computeIfPresent(segment, (key, state) -> state.withAllocations(found)));
+        return reads;
     }
 
-    /** The same for callers who do not mind if it says a little less than could be said. */
-    public Part recentPart(int segment) {
-        Seen seen = kept.get(segment);
-        return seen != null && System.nanoTime() - seen.nanos < KEPT_NANOS && intact(segment)
-                ? seen.part.at(reader.position(segment))
-                : part(segment);
+    /** Returns the state of a replica, without allocations. */
+    SegmentRead currentState(int segment) {
+        // The order matters: the clock, then the staleness, then the position. A later value can only be newer.
+        long now = System.nanoTime();
+        ReplicaRole role = ReplicaRole.of(raftGroups.group(segment));
+        long stalenessMillis = cluster.stalenessMillis(segment);
+        long asOfNanos = now - TimeUnit.MILLISECONDS.toNanos(Math.max(0, stalenessMillis));
+        SegmentRead state =
+                SegmentRead.ofReplica(segment, reader.position(segment), role, stalenessMillis >= 0, asOfNanos);
+        cachedStates.put(segment, new CachedState(now, state));
+        return state;
     }
 
-    /** False for a copy that is suspect or being replaced. */
-    public boolean intact(int segment) {
-        return sources.intact().test(segment);
+    /** Like {@link #currentState}, but may reuse a cached role and staleness. */
+    private SegmentRead recentState(int segment) {
+        CachedState cached = cachedStates.get(segment);
+        return cached != null && System.nanoTime() - cached.takenAtNanos < STATE_TTL_NANOS && isIntact(segment)
+                ? cached.state.advancedTo(reader.position(segment))
+                : currentState(segment);
+    }
+
+    /** Runs a query against the store's in-memory data. Returns null if it finds nothing or a replica is not intact. */
+    @Nullable
+    LookupResult readCached(LookupQuery query, Set<Integer> segments) {
+        if (segments == allSegments()) { // by identity: lookups in all segments share one summary
+            Summary summary = summary(segments);
+            Map<Integer, List<Allocation>> rows = summary.allIntact ? reader.readCached(query, segments) : Map.of();
+            return rows.isEmpty() ? null : LookupResult.of(rows.values(), summary.positions);
+        }
+        if (!areIntact(segments)) {
+            return null;
+        }
+        List<SegmentRead> states = new ArrayList<>(segments.size());
+        for (int segment : segments) {
+            states.add(recentState(segment));
+        }
+        Map<Integer, List<Allocation>> rows = reader.readCached(query, segments);
+        return rows.isEmpty() ? null : LookupResult.of(rows.values(), SegmentRead.positions(states, System.nanoTime()));
+    }
+
+    private Summary summary(Set<Integer> all) {
+        long now = System.nanoTime();
+        Summary summary = cachedSummary;
+        if (summary == null || summary.segments != all || now - summary.takenAtNanos >= SUMMARY_TTL_NANOS) {
+            boolean allIntact = areIntact(all);
+            List<ReadPosition> positions = all.stream()
+                    .map(segment -> recentState(segment).position(now + SUMMARY_TTL_NANOS))
+                    .toList();
+            summary = new Summary(all, now, allIntact, positions);
+            cachedSummary = summary;
+        }
+        return summary;
     }
 }

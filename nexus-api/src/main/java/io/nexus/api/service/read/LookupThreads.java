@@ -1,5 +1,6 @@
 package io.nexus.api.service.read;
 
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.error.Problem;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
@@ -7,7 +8,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The threads that read the store for lookups: bounded, with a bounded queue. A task too many fails with OVERLOADED at
@@ -16,44 +16,38 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class LookupThreads implements Executor, AutoCloseable {
     private static final int QUEUE_MAX = 4_096;
+    private static final long IDLE_TIMEOUT_SECONDS = 60;
     private static final long CLOSE_SECONDS = 5;
 
     private final ThreadPoolExecutor pool;
 
+    /** Set on the threads of this pool only. */
+    @SuppressWarnings("ThreadLocalUsage") // each pool must recognise its own threads
+    private final ThreadLocal<Boolean> isPoolThread = ThreadLocal.withInitial(() -> false);
+
     /** @param threads at least 1 */
     public LookupThreads(int threads) {
-        AtomicInteger number = new AtomicInteger();
-        pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                60,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(QUEUE_MAX),
-                task -> new Reader(task, "lookup-" + number.incrementAndGet()),
-                (task, full) -> {
-                    throw Problem.retry(
-                                    Reason.OVERLOADED,
-                                    Duration.ofSeconds(1),
-                                    "this node has more lookups to answer than it can: try again in a second, or ask"
-                                            + " another node")
-                            .exception();
-                });
+        Threads factory = Threads.daemons("lookup");
+        pool = factory.fixedPool(threads, new LinkedBlockingQueue<>(QUEUE_MAX));
+        pool.setThreadFactory(worker -> factory.newThread(() -> {
+            isPoolThread.set(true);
+            worker.run();
+        }));
+        pool.setKeepAliveTime(IDLE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        pool.setRejectedExecutionHandler((task, full) -> {
+            throw Problem.retry(
+                            Reason.OVERLOADED,
+                            Duration.ofSeconds(1),
+                            "this node has more lookups to answer than it can: try again in a second, or ask"
+                                    + " another node")
+                    .exception();
+        });
         pool.allowCoreThreadTimeOut(true);
-    }
-
-    private final class Reader extends Thread {
-        Reader(Runnable task, String name) {
-            super(task, name);
-        }
-
-        boolean isOf(LookupThreads threads) {
-            return threads == LookupThreads.this;
-        }
     }
 
     @Override
     public void execute(Runnable task) {
-        if (Thread.currentThread() instanceof Reader reader && reader.isOf(this)) {
+        if (isPoolThread.get()) {
             task.run();
         } else {
             pool.execute(task);

@@ -2,6 +2,7 @@ package io.nexus.api.service.read;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.read.LinearizableReader.Word;
@@ -17,200 +18,256 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Brings this node's copies as far as their owners are, for answers that are read from many rows: each owner proves that it
- * is one and says how far it is, and the copy gets there. What is told is since when copies are level with their owners, by
- * this node's {@link System#nanoTime}. Thread-safe, never blocks.
+ * Waits until local replicas have caught up with their leaders, like Raft's ReadIndex on a follower: each leader
+ * confirms its leadership and returns its position, and this node waits until its replica reaches that position.
+ *
+ * <p>A barrier returns a map from each segment that caught up to the local {@link System#nanoTime} at which its leader
+ * was asked. The replica has every write that was acknowledged before that time. Thread-safe; never blocks.
  */
-public final class ReadBarrier {
-    /** Time to wait for the write of a consistency token before the leader is asked. */
-    public static final long TOKEN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+final class ReadBarrier {
+    /** Time to wait for one specific write: that of a consistency token, or the catalogue's latest. */
+    private static final long WRITE_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A copy that takes longer is not about to get there. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Nor is one that many wait for. */
-    private static final int SOON_MILLIS = 50;
+    /** A replica that needs longer than this is unlikely to catch up soon. */
+    private static final long CATCH_UP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long SOON_NANOS = TimeUnit.MILLISECONDS.toNanos(SOON_MILLIS);
-    /** So much earlier than the caller gives up, he hears why. */
-    private static final long SPARE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** The timeout of a shared barrier is short, because many lookups wait for it. */
+    private static final long SHARED_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A wait ends this long before the caller's deadline, so that the caller still receives the reason. */
+    private static final long DEADLINE_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    private final ReadSources sources;
-    private final LocalReplicas copies;
-    private final LeaderReads owners;
+    private final ClusterView cluster;
+    private final PositionWaiters waiters;
+    private final LocalReplicas replicas;
+    private final LeaderReads leaders;
     private final Executor executor;
+    private final ReadBarrierBatcher batcher = new ReadBarrierBatcher(this::runSharedRound);
 
-    public ReadBarrier(ReadSources sources, LocalReplicas copies, LeaderReads owners, Executor executor) {
-        this.sources = sources;
-        this.copies = copies;
-        this.owners = owners;
+    ReadBarrier(
+            ClusterView cluster,
+            PositionWaiters waiters,
+            LocalReplicas replicas,
+            LeaderReads leaders,
+            Executor executor) {
+        this.cluster = cluster;
+        this.waiters = waiters;
+        this.replicas = replicas;
+        this.leaders = leaders;
         this.executor = executor;
     }
 
-    /** Until when a copy is waited for. */
-    private static long patience(long deadlineNanos) {
-        long now = System.nanoTime();
-        return now + Math.min(PATIENCE_NANOS, deadlineNanos - SPARE_NANOS - now);
+    /** Returns the reason with which a read fails if it needs a leader and cannot reach it. */
+    static Reason failureReason(ReadConsistency consistency) {
+        return consistency.strict() && !consistency.owner() ? Reason.STALE_READ : Reason.OWNER_UNREACHABLE;
     }
 
     /**
-     * All of them and the catalogue, as far as that is possible: those whose owner cannot be asked, or that do not get there,
-     * are left out.
-     */
-    CompletableFuture<Map<Integer, Long>> possible(
-            LookupQuery inquiry, Supplier<Set<Integer>> segments, long deadlineNanos) {
-        return new Possible(inquiry, segments, patience(deadlineNanos)).all();
-    }
-
-    /**
-     * Those, and the catalogue, that are not as fresh as demanded; fails where one does not get there.
+     * Catches up the replicas, including the catalogue's, that do not meet the requirement. Fails if one cannot.
      *
-     * @param segments as in {@link ConsistencyWaiter#level}
-     * @param before those that are level already
+     * @param segments see {@link ConsistencyWaiter#level}
+     * @param caughtUpAt the result of an earlier barrier of the same request
      */
-    public CompletableFuture<Map<Integer, Long>> demanded(
-            ReadConsistency demand, Supplier<Set<Integer>> segments, Map<Integer, Long> before, long deadlineNanos) {
-        return new Demanded(demand, segments, before, deadlineNanos).all();
+    CompletableFuture<Map<Integer, Long>> require(
+            ReadConsistency consistency,
+            Supplier<Set<Integer>> segments,
+            Map<Integer, Long> caughtUpAt,
+            long deadlineNanos) {
+        return new RequiredBarrier(consistency, segments, caughtUpAt, deadlineNanos).nextRound();
     }
 
-    /** Those of the segments that get there within {@value #SOON_MILLIS} ms. */
-    public CompletableFuture<Map<Integer, Long>> soon(Set<Integer> segments) {
+    /** Catches up the segments and the catalogue. Omits those whose leader is unreachable or whose replica is late. */
+    CompletableFuture<Map<Integer, Long>> bestEffort(
+            LookupQuery query, Supplier<Set<Integer>> segments, long deadlineNanos) {
+        return new BestEffortBarrier(query, segments, catchUpDeadline(deadlineNanos)).nextRound();
+    }
+
+    /** Joins a brief best-effort barrier that concurrent lookups of the same segments share. */
+    CompletableFuture<Map<Integer, Long>> shared(Set<Integer> segments) {
+        return batcher.of(segments);
+    }
+
+    /**
+     * Waits briefly for the token's write and then calls {@code next} on the executor, with whether the local replica
+     * has the write. A linearizable read does not wait, because it asks the leader anyway. Fails with WRITE_LOST if a
+     * recovery may have discarded the write.
+     */
+    <T> CompletableFuture<T> afterToken(
+            Token token,
+            ReadConsistency consistency,
+            long deadlineNanos,
+            Function<Boolean, CompletableFuture<T>> next) {
+        long timeoutNanos = consistency.owner() ? 0 : Math.min(WRITE_TIMEOUT_NANOS, deadlineNanos - System.nanoTime());
+        return waiters.await(token, timeoutNanos)
+                .thenComposeAsync(
+                        coverage -> {
+                            if (coverage == Coverage.LOST) {
+                                throw ConsistencyTokenValidator.lost(token);
+                            }
+                            return next.apply(coverage == Coverage.SATISFIED);
+                        },
+                        executor);
+    }
+
+    /** If the results include the meta group's, waits until the local catalogue has reached that position. */
+    CompletableFuture<List<Word>> awaitCatalogue(List<Word> results) {
+        for (Word result : results) {
+            if (result.segment() == META_SEGMENT) {
+                return awaitPosition(result, WRITE_TIMEOUT_NANOS)
+                        .thenApplyAsync(
+                                coverage -> {
+                                    if (coverage == Coverage.NOT_YET) {
+                                        throw Problem.retry(
+                                                        Reason.STALE_READ,
+                                                        RETRY_AFTER,
+                                                        "this node's catalogue is behind, and there may be a pool that it does not know:"
+                                                                + " try again, or ask another node")
+                                                .exception();
+                                    }
+                                    return results;
+                                },
+                                executor);
+            }
+        }
+        return CompletableFuture.completedFuture(results);
+    }
+
+    private CompletableFuture<Map<Integer, Long>> runSharedRound(Set<Integer> segments) {
         long now = System.nanoTime();
-        return ask(LookupQuery.POSITION, segments, now + SOON_NANOS)
-                .completeOnTimeout(Set.of(), SOON_NANOS, TimeUnit.NANOSECONDS)
+        return tryCatchUp(LookupQuery.POSITION, segments, now + SHARED_TIMEOUT_NANOS)
+                .completeOnTimeout(Set.of(), SHARED_TIMEOUT_NANOS, TimeUnit.NANOSECONDS)
                 .thenApplyAsync(
-                        reached -> {
-                            Map<Integer, Long> level = new TreeMap<>();
-                            reached.forEach(segment -> level.put(segment, now));
-                            return level;
+                        caughtUp -> {
+                            Map<Integer, Long> caughtUpAt = new TreeMap<>();
+                            caughtUp.forEach(segment -> caughtUpAt.put(segment, now));
+                            return caughtUpAt;
                         },
                         executor)
-                .exceptionallyAsync(refused -> Map.of()); // whoever completed this has other work to do
+                // If the executor is full, still keep the waiting lookups off the writer, timer or gRPC thread.
+                .exceptionallyAsync(rejected -> Map.of());
     }
 
-    /** Those of the segments whose owner says how far it is, and whose copies here get there. */
-    private CompletableFuture<Set<Integer>> ask(LookupQuery inquiry, Set<Integer> segments, long untilNanos) {
-        return owners.askWhoAnswers(new LeaderReads.Question(inquiry, Reason.OWNER_UNREACHABLE, untilNanos), segments)
-                .thenCompose(words -> reached(words, untilNanos))
+    /** Returns the segments whose leaders respond and whose replicas catch up in time. Never fails. */
+    private CompletableFuture<Set<Integer>> tryCatchUp(LookupQuery query, Set<Integer> segments, long untilNanos) {
+        return leaders.askWhoAnswers(new LeaderReads.Question(query, Reason.OWNER_UNREACHABLE, untilNanos), segments)
+                .thenCompose(results -> awaitPositions(results, untilNanos))
                 .exceptionally(failure -> Set.of());
     }
 
-    /** Those of the segments whose copies here get as far as their owners are. */
-    private CompletableFuture<Set<Integer>> reached(List<Word> words, long untilNanos) {
-        CompletableFuture<Set<Integer>> reached = CompletableFuture.completedFuture(new TreeSet<>());
-        for (Word word : words) {
-            Token there = new Token(word.segment(), word.incarnation(), word.seq());
-            CompletableFuture<Coverage> here = sources.waiters().await(there, untilNanos - System.nanoTime());
-            reached = reached.thenCombine(here, (segments, coverage) -> {
-                if (coverage == Coverage.SATISFIED) {
-                    segments.add(word.segment());
-                }
-                return segments;
-            });
+    /** Returns the segments whose replicas reach their leaders' positions in time. */
+    private CompletableFuture<Set<Integer>> awaitPositions(List<Word> results, long untilNanos) {
+        CompletableFuture<Set<Integer>> caughtUp = CompletableFuture.completedFuture(new TreeSet<>());
+        for (Word result : results) {
+            caughtUp = caughtUp.thenCombine(
+                    awaitPosition(result, untilNanos - System.nanoTime()), (segments, coverage) -> {
+                        if (coverage == Coverage.SATISFIED) {
+                            segments.add(result.segment());
+                        }
+                        return segments;
+                    });
         }
-        return reached;
+        return caughtUp;
     }
 
-    /** The catalogue may name another segment once this node has heard of it, which is looked at then. */
-    private final class Demanded {
-        private final ReadConsistency demand;
+    private CompletableFuture<Coverage> awaitPosition(Word result, long timeoutNanos) {
+        return waiters.await(new Token(result.segment(), result.incarnation(), result.seq()), timeoutNanos);
+    }
+
+    private static long catchUpDeadline(long deadlineNanos) {
+        long now = System.nanoTime();
+        return now + Math.min(CATCH_UP_TIMEOUT_NANOS, deadlineNanos - DEADLINE_MARGIN_NANOS - now);
+    }
+
+    /** One call of {@link #require}. It runs in rounds, because a newer catalogue can add segments to the read. */
+    private final class RequiredBarrier {
+        private final ReadConsistency consistency;
         private final Supplier<Set<Integer>> segments;
         private final long deadlineNanos;
-        private final Map<Integer, Long> level;
-        private boolean isTokenAwaited;
+        private final Map<Integer, Long> caughtUpAt;
+        private boolean hasAwaitedToken;
         private boolean isWriteMissing;
 
-        private Demanded(
-                ReadConsistency demand,
+        private RequiredBarrier(
+                ReadConsistency consistency,
                 Supplier<Set<Integer>> segments,
-                Map<Integer, Long> before,
+                Map<Integer, Long> caughtUpAt,
                 long deadlineNanos) {
-            this.level = new TreeMap<>(before);
-            this.demand = demand;
+            this.consistency = consistency;
             this.segments = segments;
+            this.caughtUpAt = new TreeMap<>(caughtUpAt);
             this.deadlineNanos = deadlineNanos;
         }
 
-        private CompletableFuture<Map<Integer, Long>> all() {
-            Set<Integer> concerned = new TreeSet<>(segments.get());
-            Token token = demand.token();
-            boolean mayLackPools = concerned.isEmpty() || (token != null && isOfAnUnknownPool(token, concerned));
-            concerned.add(META_SEGMENT);
-            if (token != null && !isTokenAwaited && concerned.contains(token.stream())) {
-                isTokenAwaited = true;
-                return await(token);
+        private CompletableFuture<Map<Integer, Long>> nextRound() {
+            Set<Integer> relevant = new TreeSet<>(segments.get());
+            Token token = consistency.token();
+            boolean mayLackPools = relevant.isEmpty() || (token != null && mayBeInUnknownPool(token, relevant));
+            relevant.add(META_SEGMENT);
+            if (token != null && !hasAwaitedToken && relevant.contains(token.stream())) {
+                hasAwaitedToken = true;
+                return afterToken(token, consistency, deadlineNanos, hasWrite -> {
+                    isWriteMissing = !hasWrite;
+                    return nextRound();
+                });
             }
-            Set<Integer> open = new TreeSet<>();
-            for (int segment : concerned) {
-                boolean isDoubtful = segment == META_SEGMENT && mayLackPools;
-                if (!level.containsKey(segment) && (isDoubtful || isTooOld(segment))) {
-                    open.add(segment);
+            Set<Integer> remaining = new TreeSet<>();
+            for (int segment : relevant) {
+                boolean needsCatalogue = segment == META_SEGMENT && mayLackPools;
+                if (!caughtUpAt.containsKey(segment) && (needsCatalogue || isTooStale(segment))) {
+                    remaining.add(segment);
                 }
             }
-            if (isWriteMissing && token != null) { // also of a copy that is level: it may never have been made
-                open.add(token.stream());
+            if (isWriteMissing && token != null) {
+                // Ask even if the replica has caught up: only the leader can report that the write never happened.
+                remaining.add(token.stream());
             }
-            return open.isEmpty() ? CompletableFuture.completedFuture(level) : ask(open);
+            return remaining.isEmpty() ? CompletableFuture.completedFuture(caughtUpAt) : catchUp(remaining);
         }
 
-        /** What is asked for may be there by now, or there too, and this node has not heard of it. */
-        private static boolean isOfAnUnknownPool(Token token, Set<Integer> concerned) {
+        /** Returns whether the token's write may be in a pool that the read covers but the local catalogue lacks. */
+        private static boolean mayBeInUnknownPool(Token token, Set<Integer> relevant) {
             return token.stream() != META_SEGMENT
-                    && (concerned.contains(META_SEGMENT) || !concerned.contains(token.stream()));
+                    && (relevant.contains(META_SEGMENT) || !relevant.contains(token.stream()));
         }
 
-        private CompletableFuture<Map<Integer, Long>> await(Token token) {
-            long nanos = Math.min(TOKEN_WAIT_NANOS, deadlineNanos - System.nanoTime());
-            return sources.waiters()
-                    .await(token, demand.owner() ? 0 : nanos)
-                    .thenComposeAsync(
-                            coverage -> {
-                                if (coverage == Coverage.LOST) {
-                                    throw ConsistencyTokenValidator.lost(token);
-                                }
-                                isWriteMissing = coverage == Coverage.NOT_YET;
-                                return all();
-                            },
-                            executor);
-        }
-
-        private boolean isTooOld(int segment) {
-            if (demand.owner() || (demand.strict() && !copies.intact(segment))) {
+        private boolean isTooStale(int segment) {
+            if (consistency.owner() || (consistency.strict() && !replicas.isIntact(segment))) {
                 return true;
             }
-            long bound = demand.maxStalenessMillis();
-            long age = bound == 0 ? 0 : sources.cluster().stalenessMillis(segment);
-            return age < 0 || age > bound;
+            long bound = consistency.maxStalenessMillis();
+            long staleness = bound == 0 ? 0 : cluster.stalenessMillis(segment);
+            return staleness < 0 || staleness > bound;
         }
 
-        private CompletableFuture<Map<Integer, Long>> ask(Set<Integer> open) {
-            Reason otherwise = demand.strict() && !demand.owner() ? Reason.STALE_READ : Reason.OWNER_UNREACHABLE;
-            LookupQuery inquiry = LookupQuery.POSITION.reflecting(demand.token());
+        private CompletableFuture<Map<Integer, Long>> catchUp(Set<Integer> targets) {
+            LookupQuery query = LookupQuery.POSITION.reflecting(consistency.token());
             long now = System.nanoTime();
-            return owners.ask(new LeaderReads.Question(inquiry, otherwise, deadlineNanos), open)
-                    .thenCompose(words -> {
-                        words.forEach(word -> ConsistencyTokenValidator.requireWrite(demand.token(), word));
+            return leaders.ask(new LeaderReads.Question(query, failureReason(consistency), deadlineNanos), targets)
+                    .thenCompose(results -> {
+                        results.forEach(result -> ConsistencyTokenValidator.requireWrite(consistency.token(), result));
                         isWriteMissing = false;
-                        return reached(words, patience(deadlineNanos));
+                        return awaitPositions(results, catchUpDeadline(deadlineNanos));
                     })
                     .thenComposeAsync(
-                            reached -> {
-                                for (int segment : open) {
-                                    if (!reached.contains(segment) || !copies.intact(segment)) {
-                                        throw behind(segment);
+                            caughtUp -> {
+                                for (int segment : targets) {
+                                    if (!caughtUp.contains(segment) || !replicas.isIntact(segment)) {
+                                        throw replicaBehind(segment);
                                     }
-                                    level.put(segment, now);
+                                    caughtUpAt.put(segment, now);
                                 }
-                                return all();
+                                return nextRound();
                             },
                             executor);
         }
 
-        private RuntimeException behind(int segment) {
+        private static RuntimeException replicaBehind(int segment) {
             return Problem.retry(
                             Reason.STALE_READ,
                             RETRY_AFTER,
@@ -221,35 +278,37 @@ public final class ReadBarrier {
         }
     }
 
-    /** Here too; each is asked about once. */
-    private final class Possible {
-        private final LookupQuery inquiry;
+    /** One call of {@link #bestEffort}. It also runs in rounds, and tries each segment once. */
+    private final class BestEffortBarrier {
+        private final LookupQuery query;
         private final Supplier<Set<Integer>> segments;
         private final long untilNanos;
-        private final Set<Integer> asked = new TreeSet<>();
-        private final Map<Integer, Long> level = new TreeMap<>();
+        private final Set<Integer> tried = new TreeSet<>();
+        private final Map<Integer, Long> caughtUpAt = new TreeMap<>();
 
-        private Possible(LookupQuery inquiry, Supplier<Set<Integer>> segments, long untilNanos) {
-            this.inquiry = inquiry;
+        private BestEffortBarrier(LookupQuery query, Supplier<Set<Integer>> segments, long untilNanos) {
+            this.query = query;
             this.segments = segments;
             this.untilNanos = untilNanos;
         }
 
-        private CompletableFuture<Map<Integer, Long>> all() {
-            Set<Integer> next = new TreeSet<>(segments.get());
-            next.add(META_SEGMENT);
-            next.removeAll(asked);
+        private CompletableFuture<Map<Integer, Long>> nextRound() {
+            Set<Integer> remaining = new TreeSet<>(segments.get());
+            remaining.add(META_SEGMENT);
+            remaining.removeAll(tried);
             long now = System.nanoTime();
-            if (next.isEmpty() || untilNanos - now <= 0) {
-                return CompletableFuture.completedFuture(level);
+            if (remaining.isEmpty() || untilNanos - now <= 0) {
+                return CompletableFuture.completedFuture(caughtUpAt);
             }
-            asked.addAll(next);
-            return ask(inquiry, next, untilNanos)
+            tried.addAll(remaining);
+            return tryCatchUp(query, remaining, untilNanos)
                     .thenComposeAsync(
-                            reached -> {
-                                // One that is known to be wrong may well be as far as its owner.
-                                reached.stream().filter(copies::intact).forEach(segment -> level.put(segment, now));
-                                return all();
+                            caughtUp -> {
+                                // A corrupt replica can be at the leader's position too, so only intact ones count.
+                                caughtUp.stream()
+                                        .filter(replicas::isIntact)
+                                        .forEach(segment -> caughtUpAt.put(segment, now));
+                                return nextRound();
                             },
                             executor);
         }

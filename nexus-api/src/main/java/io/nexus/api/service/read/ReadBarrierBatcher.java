@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Brings copies as far as their owners for many lookups at once. The first one has the owners asked; who comes meanwhile
  * shares the next question, which leaves when that is answered. Thread-safe, never blocks.
  */
-public final class ReadBarrierBatcher {
+final class ReadBarrierBatcher {
     private static final int GATHER_MILLIS = 2;
 
     private final Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> owners;
@@ -25,7 +25,7 @@ public final class ReadBarrierBatcher {
     private final ConcurrentMap<Set<Integer>, Line> lines = new ConcurrentHashMap<>();
 
     /** @param owners asks them, and is never late: since when which of the segments are level */
-    public ReadBarrierBatcher(Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> owners) {
+    ReadBarrierBatcher(Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> owners) {
         this.owners = owners;
     }
 
@@ -35,7 +35,7 @@ public final class ReadBarrierBatcher {
      *
      * @param segments those of a pool, or all: there is a line for each set that was ever asked for
      */
-    public CompletableFuture<Map<Integer, Long>> of(Set<Integer> segments) {
+    CompletableFuture<Map<Integer, Long>> of(Set<Integer> segments) {
         return lines.computeIfAbsent(segments, Line::new).join();
     }
 

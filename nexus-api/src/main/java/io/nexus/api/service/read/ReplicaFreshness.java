@@ -1,11 +1,11 @@
 package io.nexus.api.service.read;
 
 import static io.nexus.api.common.concurrent.Futures.guarded;
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.RaftGroupView;
-import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
@@ -36,7 +36,7 @@ public record ReplicaFreshness(
         RaftGroupView groups,
         ConsistencyWaiter waiter,
         Map<Integer, Long> level) {
-    private static final int CATALOGUE = 0;
+
     /** Pools, ISPs and segments are made seldom, a few times in a cluster's life. */
     private static final long CATALOGUE_AGE_MILLIS = 3_000;
 
@@ -61,7 +61,7 @@ public record ReplicaFreshness(
         return guarded(() -> {
             ReadConsistency demand = RequestValidator.demand(freshness);
             ConsistencyTokenValidator.requireSegment(demand.token(), cluster.plan());
-            return once(demand.in(CATALOGUE), true, () -> Set.of(CATALOGUE), deadlineNanos);
+            return once(demand.in(META_SEGMENT), true, () -> Set.of(META_SEGMENT), deadlineNanos);
         });
     }
 
@@ -75,7 +75,7 @@ public record ReplicaFreshness(
 
     /** There may be something in the catalogue that this node has not heard of. */
     public static boolean isCatalogueOld(ClusterView cluster) {
-        long age = cluster.stalenessMillis(CATALOGUE);
+        long age = cluster.stalenessMillis(META_SEGMENT);
         return age < 0 || age > CATALOGUE_AGE_MILLIS;
     }
 
@@ -107,9 +107,7 @@ public record ReplicaFreshness(
 
     /** Of one segment, before it is read; 0 is the catalogue. */
     public ReadPosition of(int segment) {
-        GroupState group = groups.group(segment);
-        ReplicaRole role =
-                group.leaderReady() ? ReplicaRole.OWNER : group.hosted() ? ReplicaRole.MEMBER : ReplicaRole.FOLLOWER;
+        ReplicaRole role = ReplicaRole.of(groups.group(segment));
         long staleness = stalenessMillis(segment);
         Position position = store.segment(segment).position();
         return position == null
@@ -127,7 +125,7 @@ public record ReplicaFreshness(
     /** Those of the catalogue and of the pools' segments. */
     public static List<ReadPosition> pick(Map<Integer, ReadPosition> all, Stream<PoolEntry> pools) {
         Set<Integer> segments = pools.map(PoolEntry::segment).collect(Collectors.toSet());
-        segments.add(CATALOGUE);
+        segments.add(META_SEGMENT);
         return pick(all, segments);
     }
 

@@ -1,5 +1,6 @@
 package io.nexus.api.service.read;
 
+import io.nexus.api.raft.RaftGroupView.GroupState;
 import java.util.Locale;
 
 public enum ReplicaRole {
@@ -10,6 +11,10 @@ public enum ReplicaRole {
     REPLICA;
 
     private final String text = name().toLowerCase(Locale.ROOT);
+
+    static ReplicaRole of(GroupState raftGroup) {
+        return raftGroup.leaderReady() ? OWNER : raftGroup.hosted() ? MEMBER : FOLLOWER;
+    }
 
     /** As answers say it. */
     public String text() {
