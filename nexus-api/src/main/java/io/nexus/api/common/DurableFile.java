@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Small files that are there whole or not at all, also after a loss of power. */
+/** Replaces small files atomically, so that even a power failure leaves either the old or the new content. */
 public final class DurableFile {
     private DurableFile() {}
 
-    /** Returns when the content survives a crash. Blocks on disk; one writer at a time for a file. */
+    /** Returns once the new content is durable. Blocks on disk. Only one thread at a time may write a given file. */
     public static void replace(Path file, byte[] content) throws IOException {
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel out = FileChannel.open(

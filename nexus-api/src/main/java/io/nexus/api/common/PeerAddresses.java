@@ -13,15 +13,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The nodes that found a cluster together, by the address of their peer port. Every node derives the same list,
- * whether its configuration names all nodes or only the others.
+ * The peer-port addresses of the nodes that bootstrap a cluster together. Every node derives the same list, whether its
+ * configuration names all nodes or only the others.
  *
  * @param self this node's advertised peer address
- * @param all sorted, this node included
+ * @param all the sorted addresses, including this node's
  */
 public record PeerAddresses(String self, List<String> all) {
     public static final int DEFAULT_PORT = 9002;
-    /** Every node talks to every other: what this is built and tested for. */
+    /** The largest supported cluster. Every node connects to every other node. */
     public static final int MOST = ClusterPlan.NODES_MAX;
 
     private static final Pattern BRACKETED = Pattern.compile("\\[([0-9a-f:.]+)](?::(\\d{1,5}))?");
@@ -33,11 +33,12 @@ public record PeerAddresses(String self, List<String> all) {
     }
 
     /**
-     * The list as every node derives it.
+     * Normalizes and sorts the configured addresses.
      *
-     * @param entries {@code host}, {@code host:port}, {@code [v6]} or {@code [v6]:port}; empty: a one-node cluster
-     * @param advertised this node's own address, in the same forms; added to the list if it is not there
-     * @throws IllegalArgumentException for a malformed entry, one that is there twice, or more nodes than {@link #MOST}
+     * @param entries {@code host}, {@code host:port}, {@code [v6]} or {@code [v6]:port}; empty for a one-node cluster
+     * @param advertised this node's address, in one of the same forms; added if the entries omit it
+     * @throws IllegalArgumentException if an entry is malformed or repeated, or if there are more than {@link #MOST}
+     *     nodes
      */
     public static PeerAddresses of(Collection<String> entries, String advertised) {
         String self = normal(advertised);
@@ -51,22 +52,22 @@ public record PeerAddresses(String self, List<String> all) {
         all.add(self);
         if (all.size() > MOST) {
             throw new IllegalArgumentException(
-                    "there are " + all.size() + " nodes with this one: a cluster has " + MOST + " at most");
+                    "the list has " + all.size() + " nodes including this one, but a cluster can have at most " + MOST);
         }
         return new PeerAddresses(self, List.copyOf(all));
     }
 
-    /** The list without this node. */
+    /** Returns the addresses of the other nodes. */
     public List<String> others() {
         return all.stream().filter(address -> !address.equals(self)).toList();
     }
 
-    /** The only node of the list that may draw a plan. */
+    /** Returns the address of the only node that may propose the initial topology. */
     public String founder() {
         return all.get(0);
     }
 
-    /** {@code host:port} in lower case; an IPv6 host in brackets and in one spelling. */
+    /** Returns the canonical {@code host:port} form: lower case, with an IPv6 host in brackets and in one spelling. */
     public static String normal(String entry) {
         String text = entry.trim().toLowerCase(Locale.ROOT);
         if (BARE_IPV6.matcher(text).matches()) {
@@ -83,7 +84,7 @@ public record PeerAddresses(String self, List<String> all) {
         throw malformed(entry);
     }
 
-    /** In words how another node's list differs from this one; empty if it does not. */
+    /** Describes how another node's list differs from this one; empty if they have the same addresses. */
     public String difference(Collection<String> other) {
         List<String> lacking = new ArrayList<>(all);
         lacking.removeAll(other);
@@ -96,12 +97,12 @@ public record PeerAddresses(String self, List<String> all) {
 
     private static String ipv6(String entry, String literal) {
         try {
-            // A literal is parsed, never looked up.
+            // The brackets make the JDK parse a literal, so there is no DNS lookup.
             InetAddress address = InetAddress.getByName("[" + literal + "]");
             if (address instanceof Inet6Address) {
                 return address.getHostAddress();
             }
-            // An IPv4 address in IPv6 clothes has another spelling.
+            // An IPv4-mapped address is rejected, because it would be a second spelling of an IPv4 address.
             throw malformed(entry);
         } catch (UnknownHostException e) {
             throw malformed(entry);
@@ -114,7 +115,7 @@ public record PeerAddresses(String self, List<String> all) {
         }
         int port = Integer.parseInt(digits);
         if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException("port of peer \"" + entry + "\" is not within 1 to 65535");
+            throw new IllegalArgumentException("the port of peer \"" + entry + "\" must be between 1 and 65535");
         }
         return port;
     }

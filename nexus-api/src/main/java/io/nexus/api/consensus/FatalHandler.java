@@ -1,15 +1,16 @@
 package io.nexus.api.consensus;
 
 /**
- * What the node does when it cannot go on: a log or the store failed, or Ratis shut itself down. Must end the process
- * with a non-zero status, within seconds. May be called more than once, on any thread, Ratis' own among them.
+ * Handles a failure after which the node cannot continue, such as a failed Raft log or store, or a Ratis server that
+ * has shut itself down. The handler must end the process with a non-zero status within seconds. It may be called more
+ * than once and on any thread, including a Ratis thread.
  */
 @FunctionalInterface
 public interface FatalHandler {
     /**
-     * The node must end.
+     * Ends the process.
      *
-     * @param what a sentence for the operator
+     * @param what a sentence that describes the failure to the operator
      */
     void fatal(String what, Throwable cause);
 }

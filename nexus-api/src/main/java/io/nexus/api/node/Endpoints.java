@@ -62,12 +62,15 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The public faces of the node with the services behind them: gRPC and HTTP on the same objects. */
+/**
+ * Builds the services of a node and the gRPC and HTTP servers that share them. The servers start before the node has
+ * joined a cluster, so the services reach the cluster through {@link StartupGate}.
+ */
 final class Endpoints implements AutoCloseable {
     private static final int RECORD_THREADS = 2;
 
     private final LookupThreads recordThreads = new LookupThreads(RECORD_THREADS);
-    /** Whoever reads the key space may take longer than a lookup: he has threads of his own. */
+    /** Key space reads can take much longer than lookups, so they have their own threads. */
     private static final int KEYSPACE_THREADS = 2;
 
     private final BackupEndpoint backups;
@@ -218,16 +221,18 @@ final class Endpoints implements AutoCloseable {
         try {
             http.start();
         } catch (RuntimeException e) {
-            throw new IOException("cannot listen for HTTP on " + e.getMessage(), e);
+            throw new IOException("Cannot listen for HTTP on " + e.getMessage(), e);
         }
     }
 
-    /** Lookups are answered from now on. */
+    /** Reports to gRPC health checks that the node is serving. */
     void serving() {
         grpc.serving();
     }
 
-    /** No new calls; those under way go on, but for watches and streams of calls, which would never end. */
+    /**
+     * Refuses new gRPC calls and lets those in flight finish. Watches and call streams never finish, so they are ended.
+     */
     void drain() {
         streams.drain();
         watches.drain();

@@ -13,7 +13,9 @@ import io.nexus.statemachine.ratis.StoreStateMachine;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.function.Supplier;
 
-/** What applies the logs of this node's groups: the catalogue for the meta group, an allocator for each segment. */
+/**
+ * Creates the state machines of this node: a catalogue engine for the meta group, and an allocator for each segment.
+ */
 record EngineFactory(NodeStore store, String clusterId, Supplier<SegmentPuller> puller) {
     StateMachineFactory.Machine machine(int segment, int incarnation, GroupHooks hooks) {
         Engine engine = segment == META_SEGMENT ? new CatalogueEngine() : new SegmentEngine(segment);

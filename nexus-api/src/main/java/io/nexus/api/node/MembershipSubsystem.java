@@ -44,15 +44,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in a cluster whose plan is in force: heartbeats, proofs of leadership, freshness of copies, and
- * seats kept as the plan says. Assembled from what the plan made possible: layout, channels and groups.
+ * Assembles and runs the membership components of a node that has joined a cluster: heartbeats, failure detection,
+ * leadership checks, staleness tracking, and the reconciliation of local replicas with the topology.
  */
 public final class MembershipSubsystem implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MembershipSubsystem.class);
     private static final long LOOK_MILLIS = 250;
     private static final long STOP_MILLIS = 1_000;
     private static final long MARK_MILLIS = 1_000;
-    /** With the interval of heartbeats less than a follower waits before it stands for election. */
+    /**
+     * How long to collect the other peers' responses before telling a peer with a rolled-back disk to stop. This time
+     * plus the heartbeat interval must be shorter than the election timeout.
+     */
     private static final long PATIENCE_MILLIS = 200;
 
     private final ClusterThreads threads;
@@ -66,17 +69,17 @@ public final class MembershipSubsystem implements AutoCloseable {
     private final AddressRecorder addresses;
     private final ObservedCluster view;
     private volatile boolean closed;
-    /** On the disk thread. */
+    /** Whether the last write of a disk mark failed. Used only on the disk thread. */
     private boolean unmarked;
 
     /**
-     * What this part of the node needs of the others.
+     * The components that this subsystem calls.
      *
-     * @param control changes the groups on this node
-     * @param router gets commands decided by the meta group
-     * @param owners hears who leads what
-     * @param answers completes proofs of leadership; callers' continuations run on it and may block it
-     * @param clock hears of the others' clocks
+     * @param control creates, changes and removes this node's Raft groups
+     * @param router submits commands to the meta group
+     * @param owners receives the leaders that heartbeats report
+     * @param answers completes leadership checks; the callers' continuations run on it and may block it
+     * @param clock receives the clock readings of other nodes
      */
     public record Ports(
             RaftGroupControl control,
@@ -86,9 +89,9 @@ public final class MembershipSubsystem implements AutoCloseable {
             LeaseClock clock) {}
 
     /**
-     * What was there before.
+     * The cluster components that exist before this subsystem.
      *
-     * @param entrance the same that this node came in by
+     * @param entrance the service through which this node bootstrapped or joined the cluster
      */
     public record Base(
             NodeIdentity identity,
@@ -150,9 +153,9 @@ public final class MembershipSubsystem implements AutoCloseable {
     }
 
     /**
-     * Starts heartbeats, and creates the groups of a node that is new in its cluster. Call it when the groups found on
-     * disk run and the store is open. The future fails if a group could not be created: the node must stop then, and
-     * tries again at its next start.
+     * Starts heartbeats and, on a node that is new to the cluster, creates its Raft groups. Call it once the store is
+     * open and the groups on disk are running. If the future fails, a group could not be created: the node must stop,
+     * and tries again at its next start.
      */
     public CompletableFuture<Void> start() {
         threads.disk().every(MARK_MILLIS, this::mark);
@@ -164,14 +167,19 @@ public final class MembershipSubsystem implements AutoCloseable {
         });
     }
 
-    /** Without a new mark the last one counts on; a disk that fails ends the process elsewhere. */
+    /**
+     * Writes the next disk mark. If that fails, the previous mark stays valid; other components stop the node if the
+     * disk has failed.
+     */
     private void mark() {
         try {
             marks.raise(layout.current().nodes().stream().map(NodeEntry::nodeId).toList());
             unmarked = false;
         } catch (UncheckedIOException e) {
             if (!unmarked) {
-                log.atWarn().setCause(e).log("the disk takes no mark; an old copy of it would not be recognised");
+                log.atWarn()
+                        .setCause(e)
+                        .log("Failed to write a disk mark; a rollback of this disk might go undetected");
             }
             unmarked = true;
         }
@@ -197,25 +205,25 @@ public final class MembershipSubsystem implements AutoCloseable {
         return watch;
     }
 
-    /** What keeps this node from doing its part, in sentences for the operator; empty if nothing does. */
+    /** Returns the problems that keep this node from being ready, as messages for the operator. */
     public List<String> problems() {
         List<String> all = new ArrayList<>(keeper.problems());
         addresses.problem().ifPresent(all::add);
         if (!layout.recorded()) {
-            all.add("the cluster's founding is not on record yet; it needs a majority of the first nodes");
+            all.add("the cluster bootstrap is not committed yet; it needs a majority of the initial nodes");
         }
         return all;
     }
 
-    /** What the operator should know, though this node does its part. */
+    /** Returns messages for the operator about conditions that do not affect readiness. */
     public List<String> warnings() {
         return Stream.concat(keeper.warnings().stream(), addresses.warning().stream())
                 .toList();
     }
 
     /**
-     * Stops acting and refuses to prove anything; heartbeats are still answered until the peer port closes. The disk
-     * thread is closed by its owner. Blocks for up to a second.
+     * Stops sending heartbeats and fails all leadership checks. The node still responds to heartbeats until the peer
+     * port closes, and {@link NexusNode} stops the disk thread. Blocks for up to a second.
      */
     @Override
     public void close() {

@@ -51,13 +51,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node: everything constructed by hand, started in order, closed in the reverse.
+ * A Nexus node. It constructs and starts all components of the server, and closes them in reverse order.
  *
- * <p>Start: identity and store, then the endpoints (they answer "starting" with the reason), then the peer port and the
- * way into the cluster; when the plan is in force, groups, heartbeats and feed. Stop: endpoints drain, leadership is
- * handed over, groups close, the store last.
+ * <p>Startup opens the identity and the stores, then the peer port and the client endpoints, which respond with
+ * NODE_STARTING for now. The node then bootstraps or joins a cluster in the background. Once it has the topology, it
+ * starts its Raft groups, heartbeats and the feed. Shutdown drains the endpoints, transfers leadership, closes the Raft
+ * groups, and closes the store last.
  *
- * <p>start and close are called by one thread each and block. A failure after start is told to the {@link FatalHandler}.
+ * <p>{@link #start} and {@link #close} block, and neither may be called concurrently. Failures after the start go to
+ * the {@link FatalHandler}.
  */
 public final class NexusNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NexusNode.class);
@@ -70,7 +72,7 @@ public final class NexusNode implements AutoCloseable {
     private final Meters meters;
     private final ExecutorService assembly = Threads.daemons("nexus-startup").fixedPool(1);
     private final ExecutorService peerCalls = Threads.daemons("peer-calls").fixedPool(PEER_THREADS);
-    /** In the order of construction; closed in the reverse. */
+    /** The components that {@link #start} has opened, except the endpoints, which must close first. */
     private final ShutdownSequence opened = new ShutdownSequence();
 
     private @Nullable NodeReadiness readiness;
@@ -80,9 +82,11 @@ public final class NexusNode implements AutoCloseable {
     private volatile boolean closing;
 
     /**
-     * @param version of the software, for status
-     * @param machineName under which others reach this machine, where the configuration says nothing
-     * @param fatal ends the process
+     * Creates a node without starting it.
+     *
+     * @param version the software version to report in the status
+     * @param machineName the host name to advertise if the configuration sets none
+     * @param fatal ends the process after an unrecoverable failure
      */
     public NexusNode(NodeConfig config, String version, String machineName, FatalHandler fatal) {
         this.setup = new NodeSetup(config, machineName);
@@ -98,12 +102,13 @@ public final class NexusNode implements AutoCloseable {
     }
 
     /**
-     * Opens the data directory and listens; goes on to enter the cluster in the background. After a failure call close.
+     * Opens the data directory and starts listening, then joins the cluster in the background. Call {@link #close} if
+     * this method fails.
      *
-     * @throws io.nexus.api.cluster.identity.DataDirectoryException if this process must not start on the data directory
+     * @throws io.nexus.api.cluster.identity.DataDirectoryException if this process must not use the data directory
      * @throws java.io.UncheckedIOException if the data directory cannot be read or written
      * @throws io.nexus.statemachine.storage.StorageFailure if the store cannot be opened
-     * @throws IOException if an address is taken
+     * @throws IOException if an address is in use
      */
     public void start() throws IOException {
         ProcessMetrics.register(meters);
@@ -127,7 +132,7 @@ public final class NexusNode implements AutoCloseable {
                 records,
                 new RecordMetrics(meters),
                 setup.config().clset().scrubInterval(),
-                failure -> fatal.fatal("The records' store failed while it was checked.", failure)));
+                failure -> fatal.fatal("The record store failed during a scrub.", failure)));
         scrub.start();
         ClusterThreads threads = opened.register(new ClusterThreads());
         DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
@@ -169,7 +174,7 @@ public final class NexusNode implements AutoCloseable {
                 .addKeyValue("data", directory.root())
                 .addKeyValue("grpc", setup.addresses().grpcAddr())
                 .addKeyValue("http", setup.addresses().httpAddr())
-                .log("listening");
+                .log("Listening");
         entrance.start();
         entrance.inForce()
                 .whenCompleteAsync((plan, failure) -> enter(base, ports, peerServer, plan, failure), assembly);
@@ -180,15 +185,15 @@ public final class NexusNode implements AutoCloseable {
                 RocksRecordStore.open(
                         directory.records(),
                         setup.recordStoreOptions(),
-                        failure -> fatal.fatal("The records' store could not be synced to disk.", failure)),
+                        failure -> fatal.fatal("The record store could not be synced to disk.", failure)),
                 identity.nodeId(),
                 setup.records(),
                 new RecordMetrics(meters),
                 time,
-                failure -> fatal.fatal("The records' store failed.", failure)));
+                failure -> fatal.fatal("The record store failed.", failure)));
     }
 
-    /** Whatever failed, it may be the disk. */
+    /** Calls the fatal handler. Any failure may be due to a full disk, so lost votes are restored first. */
     private void end(FatalHandler ending, String what, Throwable cause) {
         RunningNode node = running;
         if (node != null) {
@@ -197,7 +202,7 @@ public final class NexusNode implements AutoCloseable {
         ending.fatal(what, cause);
     }
 
-    /** True once this node serves everything; see {@code /ready}. */
+    /** Returns whether this node is ready to serve all requests, as {@code /ready} reports it. */
     public boolean ready() {
         NodeReadiness ready = readiness;
         return ready != null && ready.ready();
@@ -217,13 +222,13 @@ public final class NexusNode implements AutoCloseable {
             return;
         }
         if (failure instanceof JoinRefusedException) {
-            fatal.fatal("The cluster does not take this node in: " + failure.getMessage() + '.', failure);
+            fatal.fatal("The cluster refused to admit this node: " + failure.getMessage() + '.', failure);
             return;
         }
         if (plan == null) {
             fatal.fatal(
-                    "The node could not write down which cluster it belongs to.",
-                    failure == null ? new IllegalStateException("no plan") : failure);
+                    "The node could not save its cluster membership to disk.",
+                    failure == null ? new IllegalStateException("Bootstrap completed without a topology") : failure);
             return;
         }
         try {
@@ -235,7 +240,7 @@ public final class NexusNode implements AutoCloseable {
                 faces.serving();
             }
         } catch (IOException | RuntimeException e) {
-            fatal.fatal("The node could not start its groups.", e);
+            fatal.fatal("The node could not start its Raft groups.", e);
         }
     }
 
@@ -258,8 +263,8 @@ public final class NexusNode implements AutoCloseable {
     }
 
     /**
-     * The orderly stop: no new calls, what is under way ends, leadership goes to other nodes, groups close, the store
-     * last. Blocks for some seconds. Idempotent.
+     * Shuts the node down in order: it refuses new calls, finishes those in flight, transfers leadership, closes the
+     * Raft groups, and closes the store last. Blocks for a few seconds. Idempotent.
      */
     @Override
     public void close() {
@@ -267,7 +272,7 @@ public final class NexusNode implements AutoCloseable {
             return;
         }
         closing = true;
-        LOG.atInfo().log("stopping");
+        LOG.atInfo().log("Stopping");
         NodeReadiness ready = readiness;
         if (ready != null) {
             ready.stopping();
@@ -282,15 +287,17 @@ public final class NexusNode implements AutoCloseable {
             node.handOver();
         }
         ShutdownSequence.closeInOrder(faces, node, opened, peerCalls::shutdown);
-        LOG.atInfo().log("stopped");
+        LOG.atInfo().log("Stopped");
     }
 
-    /** A node that is just starting its groups must have done so before they can be closed. */
+    /**
+     * Waits until a start of the Raft groups that is in progress has finished, because only then can they be closed.
+     */
     private void awaitAssembly() {
         assembly.shutdown();
         try {
             if (!assembly.awaitTermination(ASSEMBLY_SECONDS, TimeUnit.SECONDS)) {
-                LOG.atWarn().log("the start of the groups did not end in time");
+                LOG.atWarn().log("Timed out waiting for the Raft groups to start before shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

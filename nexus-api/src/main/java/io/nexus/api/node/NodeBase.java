@@ -15,9 +15,9 @@ import io.nexus.statemachine.storage.NodeStore;
 import java.util.List;
 
 /**
- * What a node has before it is in a cluster, and keeps.
+ * The components that a node creates before it joins a cluster, and keeps until it shuts down.
  *
- * @param plugged subtrees of the key space besides those of every node
+ * @param plugged key space subtrees in addition to the built-in ones
  */
 record NodeBase(
         NodeSetup setup,

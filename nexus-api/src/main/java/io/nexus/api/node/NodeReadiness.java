@@ -11,9 +11,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Ready means: in a cluster, no group of this node stopped, not stopping, every stream was level with its owner once since
- * the start, and so were the records with another node's. That once is remembered: a node that is cut off later stays
- * ready to answer lookups. Lone segments do not count: their one node may be away for long, and nobody else waits for it.
+ * Decides whether the node is ready. A ready node has joined a cluster, is not shutting down, and has no stopped Raft
+ * group. Each segment must have caught up with its leader once since the start, and the records with another node.
+ *
+ * <p>Catching up once is enough, so a node that is partitioned later stays ready and keeps serving lookups.
+ * Single-replica segments are ignored, because their node may be down for a long time and other nodes must not wait for
+ * it.
  */
 final class NodeReadiness implements Readiness {
     private final StartupGate ports;
@@ -26,7 +29,13 @@ final class NodeReadiness implements Readiness {
     private final BitSet levelOnce = new BitSet();
     private volatile boolean stopping;
 
-    /** @param records false while the others' may not have arrived */
+    /**
+     * Creates the check.
+     *
+     * @param records returns false until the records of the other nodes have arrived
+     * @param entrance supplies the reasons why the node has not joined a cluster yet
+     * @param membership supplies the problems of a node that has joined
+     */
     NodeReadiness(
             StartupGate ports,
             BooleanSupplier records,
@@ -68,19 +77,19 @@ final class NodeReadiness implements Readiness {
         }
         if (!ports.isOpen()) {
             List<String> waiting = entrance.get();
-            return waiting.isEmpty() ? List.of("this node is starting its groups") : waiting;
+            return waiting.isEmpty() ? List.of("this node is starting its Raft groups") : waiting;
         }
         List<String> reasons = new ArrayList<>(membership.get());
         List<Integer> missing = notLevelYet();
         if (!missing.isEmpty()) {
-            reasons.add("segments " + missing + " were not level with their owner yet (0 is the meta group)");
+            reasons.add("segments " + missing + " have not caught up with their leaders yet (0 is the meta group)");
         }
         if (!records.getAsBoolean()) {
             reasons.add("records (subscribers, sessions, devices) of other nodes have not arrived yet");
         }
         for (int segment = 0; segment < cluster.plan().groupCount(); segment++) {
             if (groups.group(segment).condition() == RaftGroupView.Condition.STOPPED) {
-                reasons.add("segment " + segment + " stopped on this node; its log says why");
+                reasons.add("segment " + segment + " has stopped on this node; see the node's log for the cause");
             }
         }
         return reasons;

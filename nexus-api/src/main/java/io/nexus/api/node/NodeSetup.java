@@ -18,9 +18,9 @@ import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.storage.StoreOptions;
 import java.net.InetSocketAddress;
 
-/** What the configuration means to the parts of a node. Computes, does nothing. */
+/** Derives the settings of each component from the node's configuration. It has no side effects. */
 record NodeSetup(NodeConfig config, String machineName) {
-    /** Of the ring; part of the cluster's hard settings. */
+    /** The seed of the hash ring. It is one of the cluster's immutable settings. */
     private static final long HASH_SEED = 0x6e65787573L;
 
     DataDirectory directory() {
@@ -31,7 +31,7 @@ record NodeSetup(NodeConfig config, String machineName) {
         return config.cluster().segments();
     }
 
-    /** So many segments there can be, the lone ones included. */
+    /** Returns the largest possible number of segments, including single-replica segments. */
     int segmentsMax() {
         return ClusterPlan.streamsMax(segments()) - 1;
     }

@@ -52,8 +52,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything of this package that one node needs, put together. Life: {@link #start}, then {@link #handOver} while
- * requests are still answered, then {@link #close}; the store may be closed after that, not before.
+ * Assembles and runs the Raft components of a node: the Raft groups, batching, routing, failover and periodic
+ * maintenance.
+ *
+ * <p>Call {@link #start} first. To shut down, call {@link #handOver} while the node still serves requests, then
+ * {@link #close}. The store must stay open until {@code close} has returned.
  */
 public final class RaftSubsystem implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftSubsystem.class);
@@ -81,7 +84,7 @@ public final class RaftSubsystem implements AutoCloseable {
     private final VoteGuard votes;
     private final FatalHandler fatal;
     private final ExecutorService forwarder = Threads.daemons("forwarder").fixedPool(1);
-    /** Deadlines and pauses: nothing may make it late. */
+    /** Handles deadlines and detects process pauses, so its tasks must never block. */
     private final ScheduledExecutorService pulse =
             Threads.daemons("raft-timeouts").scheduler();
 
@@ -94,16 +97,16 @@ public final class RaftSubsystem implements AutoCloseable {
     private boolean closed;
 
     /**
-     * What the rest of the node gives to this package.
+     * The components that this subsystem calls.
      *
-     * @param machines makes the groups' state machines
-     * @param steps hears of every step of every group, in order for each, on the groups' updater threads
-     * @param plan the current layout; gives null while it is not known
-     * @param alive whether a node answers, as this node sees it
-     * @param mayLead false for a node that is to lead nothing, because it is drained
-     * @param fatal ends the process, after {@link #keepVotes}
-     * @param stamps of what this node proposes as an owner
-     * @param random names what this node proposes by itself; thread-safe
+     * @param machines creates the state machines
+     * @param steps receives each change set of a Raft group, in order, on the group's updater thread
+     * @param plan supplies the current topology, or null while it is unknown
+     * @param alive returns whether a node responds to this node's heartbeats
+     * @param mayLead returns false for a drained node
+     * @param fatal ends the process; must call {@link #keepVotes} first
+     * @param stamps supplies the timestamps of the entries that this node proposes
+     * @param random generates the ids of internal commands and the retry jitter; must be thread-safe
      */
     public record Collaborators(
             StateMachineFactory machines,
@@ -118,11 +121,11 @@ public final class RaftSubsystem implements AutoCloseable {
             RandomGenerator random) {}
 
     /**
-     * What an operator may set.
+     * The limits that an operator can configure.
      *
-     * @param queueCommands that may wait for one segment on its owner
-     * @param snapshotLogBytes of a group's log after which it is snapshotted
-     * @param snapshotInterval after which a group that changed is snapshotted all the same
+     * @param queueCommands the maximum number of commands queued for one segment on its leader
+     * @param snapshotLogBytes the log growth after which a Raft group takes a snapshot
+     * @param snapshotInterval the time after which a Raft group with any new entries takes a snapshot
      */
     public record Bounds(int queueCommands, long snapshotLogBytes, Duration snapshotInterval) {}
 
@@ -166,7 +169,7 @@ public final class RaftSubsystem implements AutoCloseable {
         samples = new RatisSamples(setup.nodeId(), with.meters);
     }
 
-    /** Starts Ratis with every group found on disk; blocks until they run. Commands may be submitted after it. */
+    /** Starts Ratis with every Raft group on disk, and blocks until they run. Commands may be submitted afterwards. */
     public void start() throws IOException {
         samples.register();
         groups.start();
@@ -194,16 +197,15 @@ public final class RaftSubsystem implements AutoCloseable {
         every(files, tuning.snapshots().every(), () -> snapshots.round(System.nanoTime()));
     }
 
-    /** The groups on this node: views of them, and how to make, change and remove them. */
+    /** Returns the Raft groups of this node, for reading their state and for changing them. */
     public RatisGroups groups() {
         return groups;
     }
 
     /**
-     * The rows of a segment on this node are not what the log made: its member pulls them anew from a node that has them
-     * right, before it applies more.
+     * Makes a corrupt voting replica fetch the whole segment from an intact node before it applies more entries.
      *
-     * @return false, and nothing happens, if the segment is not hosted here
+     * @return false if this node has no voting replica of the segment, in which case nothing happens
      */
     public boolean renew(int segment) {
         HostedGroup group = groups.hosted(segment);
@@ -215,8 +217,9 @@ public final class RaftSubsystem implements AutoCloseable {
     }
 
     /**
-     * What the allocator of a segment holds in memory of the next units, and the rows at the same position; null after
-     * the last, and where the segment is not hosted here or is just being replaced.
+     * Returns the allocator's in-memory state for the next range of units, with the rows at the same position. Returns
+     * null after the last unit, if this node has no voting replica of the segment, or while the replica is being
+     * replaced.
      */
     public @Nullable Inspection inspect(int segment, int instance, long unit) {
         HostedGroup group = groups.hosted(segment);
@@ -224,9 +227,9 @@ public final class RaftSubsystem implements AutoCloseable {
     }
 
     /**
-     * An invariant of the segment does not hold: its group stops on this node, before the next entry.
+     * Stops the segment's replica before its next entry, because an invariant is violated.
      *
-     * @return false, and nothing happens, if the segment is not hosted here
+     * @return false if this node has no voting replica of the segment, in which case nothing happens
      */
     public boolean condemn(int segment, String because) {
         HostedGroup group = groups.hosted(segment);
@@ -246,19 +249,19 @@ public final class RaftSubsystem implements AutoCloseable {
         return plan == null ? FeatureLevel.BASE : Math.max(FeatureLevel.BASE, plan.featureLevel());
     }
 
-    /** To be served on the peer port. */
+    /** Returns the peer-port service that receives forwarded commands. */
     public ForwardEndpoint endpoint() {
         return endpoint;
     }
 
-    /** To be served on the peer port: by it members agree that an owner is gone. */
+    /** Returns the peer-port service through which replicas agree that a leader has died. */
     public BindableService succession() {
         return succession;
     }
 
     /**
-     * Stops taking commands of this node's callers, waits up to two seconds for those that are pending, and gives all
-     * leaderships away, which takes up to three. Commands forwarded by others are served on.
+     * Prepares for shutdown. It refuses new commands from this node's clients, waits up to two seconds for pending
+     * ones, and transfers all leaderships, which takes up to three seconds. Forwarded commands are still served.
      */
     public void handOver() {
         router.stop();
@@ -270,7 +273,7 @@ public final class RaftSubsystem implements AutoCloseable {
         drain(Duration.ofMillis(500));
     }
 
-    /** Ends everything; pending commands are answered as unknown or not applied. Idempotent. */
+    /** Stops all components. Pending commands fail as not applied or with an unknown outcome. Idempotent. */
     @Override
     public void close() {
         if (closed) {
@@ -292,13 +295,13 @@ public final class RaftSubsystem implements AutoCloseable {
                 forwarder::shutdown);
     }
 
-    /** Each round says when the next one is due. */
+    /** Runs one expiry round, and schedules the next after the delay that the round returns. */
     private void keepHouse() {
         Duration next = tuning.housekeeping().calm();
         try {
             next = housekeeping.round(System.nanoTime());
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("housekeeping failed, goes on");
+            LOG.atError().setCause(e).log("Lease expiry round failed; retrying");
         } finally {
             if (!care.isShutdown()) {
                 var unused = care.schedule(this::keepHouse, next.toNanos(), TimeUnit.NANOSECONDS);
@@ -313,13 +316,14 @@ public final class RaftSubsystem implements AutoCloseable {
     private void checkVotes() {
         if (votes.lost()) {
             fatal.fatal(
-                    "The disk is full: a vote could not be written.", new IOException("no space left for raft-meta"));
+                    "The disk is full, so a Raft vote could not be written.",
+                    new IOException("No space left for raft-meta"));
         }
     }
 
     /**
-     * Puts back the votes that a full disk emptied. To be called before the process ends for any failure, whoever found
-     * it; {@link #close} does it too. Blocks for two seconds at most. On any thread.
+     * Restores the votes that a full disk has erased. Must be called before the process exits after any failure;
+     * {@link #close} calls it too. Thread-safe. Blocks for at most two seconds.
      */
     public void keepVotes() {
         votes.keep(KEEP_VOTES);
@@ -349,7 +353,7 @@ public final class RaftSubsystem implements AutoCloseable {
         LOG.atError()
                 .addKeyValue("segment", segment)
                 .setCause(cause)
-                .log("group stopped on this node, the other members go on without it");
+                .log("Raft group stopped on this node; the other replicas continue without it");
     }
 
     private static List<String> seats(Supplier<@Nullable ClusterPlan> plan, int segment) {

@@ -7,7 +7,7 @@ import io.nexus.api.raft.group.SnapshotScheduler;
 import io.nexus.api.raft.routing.ForwardLinks;
 import io.nexus.api.raft.routing.LeaderCommandRouter;
 
-/** Every limit of this package that a test may want to be another. */
+/** The limits of all Raft components in one value, so that tests can override them. */
 public record RaftTuning(
         SegmentBatcher.Limits batching,
         ForwardLinks.Limits forwarding,
@@ -23,7 +23,7 @@ public record RaftTuning(
             SnapshotScheduler.Limits.DEFAULT,
             LeaderBalancer.Limits.DEFAULT);
 
-    /** The defaults but for what an operator may set. */
+    /** Returns the defaults with the operator's limits applied. */
     static RaftTuning within(RaftSubsystem.Bounds bounds) {
         SegmentBatcher.Limits batch = DEFAULT.batching;
         SnapshotScheduler.Limits snapshot = DEFAULT.snapshots;

@@ -12,17 +12,19 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * Has copies that are wrong put right by whoever writes them: the feed by repair, a member by pulling it anew. Until
- * then nobody is answered from them who can be answered otherwise. Thread-safe, never blocks.
+ * Starts the repair of a corrupt replica in the component that writes it. The feed repairs a read replica, and a voting
+ * replica fetches the whole segment again. As a predicate, it tells readers which replicas to avoid until then.
+ * Thread-safe and non-blocking.
  */
 final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedListener {
     private final Parts parts;
     private final Set<Integer> wrongMembers = ConcurrentHashMap.newKeySet();
 
     /**
-     * What it works with.
+     * The components that the dispatcher calls.
      *
-     * @param others true for a segment that another node seems to have about as far as this one: wrong rows are better than none
+     * @param others returns whether another node seems to have an equally recent replica of the segment. If none does,
+     *     the corrupt replica stays in use, because it is better than none
      */
     record Parts(
             Supplier<RaftSubsystem> consensus,
@@ -37,7 +39,7 @@ final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedLi
 
     @Override
     public void foundWrong(int segment) {
-        wrongMembers.add(segment); // first: the new rows end it
+        wrongMembers.add(segment); // add it first, because the end of the fetch removes it
         if (parts.consensus.get().renew(segment)) {
             parts.metrics.diverged();
         } else {
@@ -46,7 +48,10 @@ final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedLi
         }
     }
 
-    /** The segment has another writer now, who does not know that the copy he took over is wrong. */
+    /**
+     * Restarts a pending repair after the segment's writer has changed, since the new writer is unaware of the
+     * corruption.
+     */
     void handedOver(int segment) {
         if (wrongMembers.remove(segment) || !parts.hub.trusts(segment)) {
             foundWrong(segment);
@@ -60,10 +65,10 @@ final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedLi
 
     @Override
     public void onStep(Step step) {
-        // One more step does not mend what was wrong before.
+        // A further change set does not repair earlier corruption.
     }
 
-    /** True if the copy is whole, as far as anybody knows, or there is no other. */
+    /** Returns whether the replica may serve reads: it is not known to be corrupt, or there is no alternative. */
     @Override
     public boolean test(int segment) {
         boolean isWrong = wrongMembers.contains(segment) && parts.others.test(segment);

@@ -60,8 +60,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.stream.Stream;
 
 /**
- * The parts of a node that is in a cluster: groups, membership, feed, lookups. Built when the plan is in force; start
- * and close are called by one thread and block.
+ * Assembles the components that need a cluster: Raft groups, membership, the feed, recovery, audits and lookups.
+ * {@link NexusNode} creates it once the node has the topology. {@link #start} and {@link #close} block, and must not be
+ * called concurrently.
  */
 final class RunningNode implements AutoCloseable {
     private static final int LOOKUP_THREADS = 4;
@@ -175,7 +176,7 @@ final class RunningNode implements AutoCloseable {
                 listeners,
                 feedMetrics,
                 segment -> Genesis.position(clusterId, segment),
-                failure -> fatal.fatal("The store failed while following a segment.", failure)));
+                failure -> fatal.fatal("The store failed while updating a read replica.", failure)));
         recordEndpoint = new RecordSyncEndpoint(base.records(), base.setup().records());
         recordSync = new RecordSync(
                 base.records(),
@@ -199,7 +200,7 @@ final class RunningNode implements AutoCloseable {
                 consensus.groups(),
                 feedMetrics,
                 base.setup().config().clset().scrubInterval(),
-                failure -> fatal.fatal("The store failed while it was checked.", failure)));
+                failure -> fatal.fatal("The store failed during a scrub.", failure)));
         hub.onWrong(mending);
         lookups = new LocalLookups(
                 new ReadSources(
@@ -214,7 +215,10 @@ final class RunningNode implements AutoCloseable {
                 lookupThreads);
     }
 
-    /** Groups of the last run first, then what they do not cover, then the others may talk to us. */
+    /**
+     * Starts the Raft groups that are on disk, then follows the feed of all other segments, and only then opens the
+     * services to peers and clients.
+     */
     void start(StartupGate ports, PeerServer peerServer) throws IOException {
         base.meters().gauge(MetricNames.CLOCK_OFFSET, () -> clock.offsetMillis() / 1e3);
         base.meters().gauge(MetricNames.CLOCK_CORRECTED, () -> clock.corrected() ? 1 : 0);
@@ -259,7 +263,7 @@ final class RunningNode implements AutoCloseable {
                 channels));
         membership.start().whenComplete((done, failure) -> {
             if (failure != null) {
-                fatal.fatal("The node could not create its groups.", failure);
+                fatal.fatal("The node could not create its Raft groups.", failure);
             } else {
                 rebalancer.start();
             }
@@ -286,7 +290,7 @@ final class RunningNode implements AutoCloseable {
         return membership.problems();
     }
 
-    /** What the operator should know, though this node does its part. */
+    /** Returns messages for the operator about conditions that do not affect readiness. */
     List<String> warnings() {
         return Stream.of(
                         UpgradeService.warning(layout.current()).stream(),
@@ -305,12 +309,12 @@ final class RunningNode implements AutoCloseable {
         consensus.keepVotes();
     }
 
-    /** Gives leadership away while requests are still answered. Takes some seconds at most. */
+    /** Transfers leadership while the node still serves requests. Blocks for a few seconds at most. */
     void handOver() {
         consensus.handOver();
     }
 
-    /** Ends groups and feed; the store may be closed after it. */
+    /** Stops the Raft groups, the feed and the components around them. The store may be closed afterwards. */
     @Override
     public void close() {
         ShutdownSequence.closeInOrder(

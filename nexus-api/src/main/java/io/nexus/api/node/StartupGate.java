@@ -40,13 +40,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the endpoints are built on before this node is in a cluster, and what stands behind it afterwards. A node that
- * waits for its peers answers "starting" with the reason, instead of refusing connections.
+ * Lets the endpoints start before the node has joined a cluster. A node that waits for its peers can then explain why,
+ * instead of refusing connections.
+ *
+ * <p>Each accessor returns a stand-in that delegates to the real component once {@link #open} has been called. Until
+ * then, commands and lookups fail with NODE_STARTING, and the status views describe a node without replicas.
+ * Thread-safe.
  */
 final class StartupGate {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    /** The ports of a node that is in a cluster. */
+    /** The components of a node that has joined a cluster. */
     record Ports(
             ClusterView cluster,
             RaftGroupView groups,
@@ -87,11 +91,13 @@ final class StartupGate {
 
     private static ProblemException starting() {
         return Problem.retry(
-                        Reason.NODE_STARTING, RETRY_AFTER, "this node is not in a cluster yet; why, says: nexus status")
+                        Reason.NODE_STARTING,
+                        RETRY_AFTER,
+                        "This node has not joined a cluster yet. Run `nexus status` for details.")
                 .exception();
     }
 
-    /** The time by which leases begin and end. It throws NODE_STARTING while this node cannot tell it. */
+    /** Returns the lease clock. Reading it throws NODE_STARTING until this node has verified its time. */
     InstantSource clock() {
         return () -> {
             return Instant.ofEpochMilli(requireOpen()
@@ -100,12 +106,12 @@ final class StartupGate {
                     .orElseThrow(() -> Problem.retry(
                                     Reason.NODE_STARTING,
                                     RETRY_AFTER,
-                                    "this node has not compared its clock with the others' yet: try again in a second")
+                                    "This node has not compared its clock with the other nodes yet. Retry in a second.")
                             .exception()));
         };
     }
 
-    /** The same as well as this node can tell it: for what is written whoever is away. */
+    /** Returns the lease clock with a fallback to the given clock, for work that must go on without other nodes. */
     InstantSource clockAtHand(InstantSource own) {
         return () -> {
             Ports running = ports;
@@ -184,7 +190,7 @@ final class StartupGate {
         };
     }
 
-    /** Throws NODE_STARTING while this node is in no cluster. */
+    /** Returns the peer channels, or throws NODE_STARTING if this node has not joined a cluster yet. */
     Peers peers() {
         return requireOpen().peers;
     }
@@ -259,7 +265,7 @@ final class StartupGate {
         public void together(Runnable lookups) {
             Ports running = ports;
             if (running == null) {
-                lookups.run(); // each of them says so
+                lookups.run(); // each lookup fails with NODE_STARTING
             } else {
                 running.lookups.together(lookups);
             }
@@ -287,7 +293,7 @@ final class StartupGate {
         };
     }
 
-    /** False for a segment whose copy here is suspect or being replaced. */
+    /** Returns a predicate that is false for a segment whose local replica is suspect or being replaced. */
     IntPredicate intact() {
         return segment -> {
             Ports running = ports;

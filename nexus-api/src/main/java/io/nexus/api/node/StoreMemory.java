@@ -4,13 +4,14 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * What the two stores of a node share, all in bytes outside the Java heap. Rows that were not flushed yet get little,
- * however much there is: they are written again after a crash, the log is cut when they are flushed, and the more there are
- * the longer a new one takes to find its place among them. Reading gets the rest.
+ * Divides the off-heap memory budget between the segment store and the record store. All values are bytes.
  *
- * @param cache for the rows of allocations; their indexes and filters are beside it, three bytes for each
- * @param unflushed rows of allocations
- * @param records cache and unflushed rows of records, which are few beside allocations
+ * <p>Memtables stay small even with a large budget: their rows must be written again after a crash, the log can be
+ * purged only once they are flushed, and inserts slow down as they grow. The block cache gets the rest.
+ *
+ * @param cache the block cache of the segment store; indexes and filters need another three bytes per row
+ * @param unflushed the memtables of the segment store
+ * @param records the cache and memtables of the record store, which has far fewer rows
  */
 record StoreMemory(long cache, long unflushed, long records) {
     private static final long AUTO_MIN = 128L << 20;
@@ -25,12 +26,12 @@ record StoreMemory(long cache, long unflushed, long records) {
         return new StoreMemory(bytes - records - unflushed, unflushed, records);
     }
 
-    /** For a machine or a container with so much memory. */
+    /** Returns the default budget for a machine or container with the given memory. */
     static StoreMemory auto(long machineBytes) {
         return of(Math.max(AUTO_MIN, Math.min(machineBytes / AUTO_PART, AUTO_MAX)));
     }
 
-    /** Of this machine, or of the container around this process. */
+    /** Returns the memory of this machine, or the limit of the container that this process runs in. */
     static long machineBytes() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
     }

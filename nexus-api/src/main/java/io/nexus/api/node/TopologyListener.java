@@ -4,7 +4,7 @@ import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.crdt.Step;
 
-/** Tells the layout of what this node follows. */
+/** Passes change sets to the {@link TopologyTracker}, which updates the topology from those of the meta group. */
 record TopologyListener(TopologyTracker layout) implements FeedListener {
     @Override
     public void onStep(Step step) {
@@ -13,6 +13,6 @@ record TopologyListener(TopologyTracker layout) implements FeedListener {
 
     @Override
     public void onInstalled(int segment) {
-        // The layout looks at the store by itself after an install.
+        // The tracker polls the store, and so finds an installed topology by itself.
     }
 }

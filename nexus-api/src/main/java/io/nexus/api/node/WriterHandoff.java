@@ -10,9 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A segment has one writer here: the feed lets go before a group starts, and takes over when it is gone.
+ * Ensures that each segment has exactly one writer on this node: its Raft group or the feed. It stops following the
+ * feed before a voting replica starts, and resumes after the replica is removed.
  *
- * @param keeper knows which groups this node has to found, alone or with others, and so does not wait to be taken in
+ * @param keeper knows the Raft groups that this node must bootstrap, alone or with others, instead of waiting to be
+ *     added by a leader
  */
 record WriterHandoff(
         RatisGroups groups, Supplier<FeedClient> feed, Supplier<IncarnationReconciler> keeper, RepairDispatcher mending)
@@ -61,7 +63,7 @@ record WriterHandoff(
     public CompletableFuture<Void> removeGroup(int segment) {
         return keeper.get()
                 .removeKeepingLog(segment, () -> groups.removeGroup(segment))
-                // Saving the log takes time, in which the node may have been given a new replica.
+                // Saving the log takes time, during which the node may have been assigned a new replica.
                 .thenCompose(gone -> groups.group(segment).hosted()
                         ? CompletableFuture.completedFuture(null)
                         : feed.get().follow(segment))

@@ -1,4 +1,4 @@
-/** Assembly of a node: what is started in which order, and closed in the reverse. */
+/** Assembles a node from its components, and defines the order in which they start and stop. */
 @NullMarked
 package io.nexus.api.node;
 

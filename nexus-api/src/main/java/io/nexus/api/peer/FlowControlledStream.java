@@ -8,9 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The answer to a call for bulk data, sent by a thread of its own, which waits while the transport does not take more. A
- * receiver that takes nothing for half a minute is left: what is sent is read from a snapshot, and one that stays open holds
- * back compaction. One that goes on taking may need long: it would have to begin anew.
+ * Sends a bulk response stream from a dedicated thread, which blocks while gRPC flow control allows no more data.
+ *
+ * <p>The call is aborted if the receiver accepts nothing for 30 seconds, because the data comes from a store snapshot
+ * and an open snapshot holds back compaction. There is no overall timeout, because a slow receiver would have to start
+ * again from the beginning.
  */
 public final class FlowControlledStream<T> {
     private static final Logger LOG = LoggerFactory.getLogger(FlowControlledStream.class);
@@ -21,13 +23,13 @@ public final class FlowControlledStream<T> {
     private final ServerCallStreamObserver<T> out;
     private final Object readiness = new Object();
 
-    /** Sends all there is; what it throws ends the call. */
+    /** Sends all messages of the stream. An exception ends the call with an error. */
     @FunctionalInterface
     public interface Body {
         void send() throws InterruptedException;
     }
 
-    /** Made while the call is being started. */
+    /** Must be called before the handler of the gRPC call returns. */
     public FlowControlledStream(ServerCallStreamObserver<T> out) {
         this.out = out;
         out.setOnReadyThreshold(READY_BYTES);
@@ -35,14 +37,14 @@ public final class FlowControlledStream<T> {
         out.setOnCancelHandler(this::ready);
     }
 
-    /** The transport may take more, or the call is over. Any thread. */
+    /** Wakes the sending thread because the stream is writable or cancelled. Called on any thread. */
     private void ready() {
         synchronized (readiness) {
             readiness.notifyAll();
         }
     }
 
-    /** Runs the body on this thread and completes the call, or ends it with what went wrong. */
+    /** Runs the body on the calling thread, then completes the call or ends it with the error. */
     public void run(Body body) {
         try {
             body.send();
@@ -52,25 +54,25 @@ public final class FlowControlledStream<T> {
                 out.onError(e);
             }
         } catch (InterruptedException e) {
-            // Only the closing endpoint interrupts; the thread ends with it.
+            // Only a closing endpoint interrupts this thread, which then ends.
             Thread.currentThread().interrupt();
             out.onError(status(Status.UNAVAILABLE, "the node is stopping"));
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("a snapshot could not be sent");
+            LOG.atError().setCause(e).log("Failed to send a snapshot");
             out.onError(status(Status.INTERNAL, "the snapshot could not be read"));
         }
     }
 
-    /** Waits until the transport takes it. Within the body only. */
+    /** Blocks until the stream is writable, then sends the message. Only the body may call this method. */
     public void send(T message) throws InterruptedException {
         long since = System.nanoTime();
         synchronized (readiness) {
             while (!out.isReady()) {
                 if (out.isCancelled()) {
-                    throw status(Status.CANCELLED, "the receiver left");
+                    throw status(Status.CANCELLED, "the receiver cancelled the call");
                 }
                 if (System.nanoTime() - since > STALL_NANOS) {
-                    throw status(Status.ABORTED, "the receiver is too slow");
+                    throw status(Status.ABORTED, "the receiver stopped reading");
                 }
                 readiness.wait(POLL_MILLIS);
             }

@@ -7,9 +7,11 @@ import io.grpc.stub.MetadataUtils;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens channels to peer ports. Names are resolved again at each reconnect. A connection without answer is given up
- * after two seconds: what lies in its send buffer counts, so that a healed network is used at once instead of after
- * TCP's next retransmission. (gRPC's own pings cannot be more frequent than every ten seconds.)
+ * Opens gRPC channels to the peer ports of other nodes. Each reconnect resolves the host name again.
+ *
+ * <p>A connection is closed when sent data stays unacknowledged for two seconds, because gRPC also uses the keepalive
+ * timeout as the TCP user timeout. After a partition heals, a new connection then works at once instead of waiting for
+ * the next TCP retransmission. Pings alone would be too slow, since gRPC allows only one every ten seconds.
  */
 public final class PeerDialer {
     public static final Metadata.Key<String> CLUSTER =
@@ -18,7 +20,7 @@ public final class PeerDialer {
 
     private static final long PING_SECONDS = 10;
     private static final long PING_TIMEOUT_SECONDS = 2;
-    /** What may be under way to a slow receiver: little where others wait behind it, more where nobody does. */
+    /** The flow-control window of the shared channel is small, because urgent messages queue behind data in flight. */
     private static final int LIVE_WINDOW_BYTES = 1 << 20;
 
     private static final int BULK_WINDOW_BYTES = 4 << 20;
@@ -26,7 +28,11 @@ public final class PeerDialer {
 
     private final Metadata headers = new Metadata();
 
-    /** @param clusterId empty while the node belongs to none */
+    /**
+     * Creates a dialer.
+     *
+     * @param clusterId empty while this node has not joined a cluster
+     */
     public PeerDialer(String clusterId, String selfId) {
         if (!clusterId.isEmpty()) {
             headers.put(CLUSTER, clusterId);
@@ -34,7 +40,7 @@ public final class PeerDialer {
         headers.put(NODE, selfId);
     }
 
-    /** A new channel, to be closed by the caller; connects when it is first used. */
+    /** Returns a new channel, which connects on first use. The caller must close it. */
     public ManagedChannel dial(String address) {
         return dial(address, LIVE_WINDOW_BYTES);
     }

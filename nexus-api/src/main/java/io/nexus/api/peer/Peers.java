@@ -5,18 +5,21 @@ import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Connections to the other nodes' peer port, owned and closed by the cluster package. Thread-safe, never blocks. */
+/**
+ * Provides the channels to the peer ports of the other nodes. The cluster package owns and closes them. Thread-safe and
+ * non-blocking.
+ */
 public interface Peers {
     String selfId();
 
-    /** The other nodes, with the addresses to dial: a node that has moved may not be in the plan with them yet. */
+    /** Returns the other nodes with their current addresses, which may be newer than those in the topology. */
     List<NodeEntry> others();
 
-    /** For small, urgent messages; null if the node is not in the roster. Calls on it need a deadline. */
+    /** Returns the channel for small, urgent messages, or null if the node is not a member. Calls need a deadline. */
     @Nullable
     Channel live(String nodeId);
 
-    /** For bulk transfers, so that they do not delay the others; null if the node is not in the roster. */
+    /** Returns the separate channel for bulk transfers, or null if the node is not a member. */
     @Nullable
     Channel bulk(String nodeId);
 }

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 
-/** Failed calls in words for the operator. */
+/** Describes a failed peer call in a few words, for use inside a message to the operator. */
 public final class RpcFailureText {
     private RpcFailureText() {}
 

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a future of a call with one answer. */
+/** Adapts an asynchronous unary gRPC call to a {@link CompletableFuture}. */
 public final class UnaryCall<T> implements StreamObserver<T> {
     private final CompletableFuture<T> future = new CompletableFuture<>();
     private @Nullable T answer;
@@ -32,7 +32,7 @@ public final class UnaryCall<T> implements StreamObserver<T> {
     public void onCompleted() {
         T value = answer;
         if (value == null) {
-            future.completeExceptionally(new IllegalStateException("a call ended without an answer"));
+            future.completeExceptionally(new IllegalStateException("The call completed without a response"));
         } else {
             future.complete(value);
         }

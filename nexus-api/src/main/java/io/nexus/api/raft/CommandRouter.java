@@ -5,18 +5,24 @@ import io.nexus.statemachine.model.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gets a command decided by its group, wherever the owner is. The port between services and consensus.
+ * Submits a command to the Raft group of a segment, on whichever node leads it, and returns the outcome once the
+ * command is committed and applied. Services use Raft only through this interface.
  *
- * <p>Threads: any; the future completes on a thread of the router, callers must not block in its continuations.
- * Blocking: never. Failure: the future completes exceptionally with {@link io.nexus.api.error.ProblemException} when
- * the machinery could not answer by the deadline (NO_LEADER, OVERLOADED, OUTCOME_UNKNOWN, ...); a rejection is a value.
- * An unknown outcome is proposed again with the same command id until the deadline.
+ * <p>Thread-safe and non-blocking. The future completes on a thread of the router, so its continuations must not block.
+ *
+ * <p>A command that the state machine rejects completes the future normally, with the rejection as its outcome. The
+ * future fails with {@link io.nexus.api.error.ProblemException} (NO_LEADER, OVERLOADED, OUTCOME_UNKNOWN and others) if
+ * there is no outcome by the deadline. Until then, a command whose outcome is unknown is proposed again with the same
+ * command id.
  */
 public interface CommandRouter {
     /**
-     * @param segment 0 for the meta group
-     * @param commandId names the command, see {@link io.nexus.statemachine.command.Envelope}
-     * @param deadlineNanos of {@link System#nanoTime}
+     * Submits a command.
+     *
+     * @param segment the target segment; 0 for the meta group
+     * @param commandId the id by which the state machine deduplicates retries; see
+     *     {@link io.nexus.statemachine.command.Envelope}
+     * @param deadlineNanos a {@link System#nanoTime} value
      */
     CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos);
 

@@ -24,7 +24,10 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** A group that runs on this node: Ratis' division and our state machine. Thread-safe, never blocks. */
+/**
+ * This node's replica of one Raft group: the Ratis division (the name that Ratis uses for a replica) and its state
+ * machine. Thread-safe. Only {@link #stand} blocks.
+ */
 public final class HostedGroup {
     private final int segment;
     private final RaftServer.Division division;
@@ -49,7 +52,7 @@ public final class HostedGroup {
         return machine;
     }
 
-    /** The group does not serve any more until the node is started again. */
+    /** Marks the replica as stopped. It serves nothing until the node restarts. */
     public void stop(String because) {
         stoppedBecause = because;
     }
@@ -62,6 +65,7 @@ public final class HostedGroup {
         return division.getInfo().isLeader();
     }
 
+    /** Returns whether this node leads the Raft group and can accept proposals. */
     public boolean ready() {
         return standing() == Standing.READY;
     }
@@ -82,29 +86,33 @@ public final class HostedGroup {
         return leader == null ? null : leader.toString();
     }
 
-    /** The latest term that Ratis knows, be it only heard of. Grows over all incarnations of the segment. */
+    /**
+     * Returns the replica's current term, which may not be on disk yet. The value includes the segment's incarnation,
+     * so it increases across incarnations.
+     */
     public long heardTerm() {
         return GroupIds.term(incarnation(), division.getInfo().getCurrentTerm());
     }
 
     /**
-     * The term that is on disk. It is what others are told: a member whose disk is full hears of later ones, but has no
-     * part in them, and must not be taken for one that forgot them when it starts again.
+     * Returns the term that is on disk, which is the one reported to other nodes. A replica with a full disk learns of
+     * later terms but does not take part in them. If it reported those, its peers would conclude after a restart that
+     * it had lost them.
      */
     private long term() {
         return GroupIds.term(incarnation(), vote().getTerm());
     }
 
-    /** The last term and vote that Ratis wrote. */
+    /** Returns the last term and vote that Ratis persisted. */
     public RaftStorageMetadata vote() {
         try {
             return division.getRaftStorage().getMetadataFile().getMetadata();
         } catch (IOException e) {
-            throw new UncheckedIOException("segment " + segment + " was never opened", e);
+            throw new UncheckedIOException("The Raft storage of segment " + segment + " was never opened", e);
         }
     }
 
-    /** Members that answered this leader's last appends within the time; nobody where another one leads. */
+    /** Returns the followers that responded to this leader within the given time; empty if this node does not lead. */
     public Set<String> answeredWithin(Duration time) {
         RoleInfoProto role = division.getInfo().getRoleInfoProto();
         return role.getLeaderInfo().getFollowerInfoList().stream()
@@ -117,24 +125,24 @@ public final class HostedGroup {
         return GroupIds.incarnation(division.getMemberId().getGroupId());
     }
 
-    /** Index of the last entry in this member's log, committed or not. */
+    /** Returns the index of the last log entry, committed or not; -1 if the log is empty. */
     public long logEnd() {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         return last == null ? -1 : last.getIndex();
     }
 
-    /** The term of that entry, larger in every later incarnation of the segment. */
+    /** Returns the term of the last log entry. The value increases across incarnations of the segment. */
     public long logEndTerm() {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         return GroupIds.term(incarnation(), last == null ? 0 : last.getTerm());
     }
 
     /**
-     * This member stands for election at once, as if its leader had asked for it in order to hand over. Ratis writes the
-     * new term to the disk meanwhile.
+     * Starts an election immediately, as if the leader had requested a leadership transfer to this replica. Blocks
+     * while Ratis persists the new term.
      *
-     * @param leader the one to succeed
-     * @return false if it is not the leader any more, or this member has none of its entries
+     * @param leader the node id of the leader to replace
+     * @return false if that node is no longer the leader, or if this replica has none of its entries
      */
     public boolean stand(String leader) throws IOException {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
@@ -164,7 +172,7 @@ public final class HostedGroup {
         return division.getInfo().getLastAppliedIndex();
     }
 
-    /** Index of the last entry that need not be replayed; -1 before the first snapshot. */
+    /** Returns the index of the last entry in the latest snapshot; -1 before the first snapshot. */
     public long snapshotIndex() {
         SnapshotInfo latest = machine.ratis().getLatestSnapshot();
         return latest == null ? -1 : latest.getIndex();
@@ -178,7 +186,10 @@ public final class HostedGroup {
         return new GroupState(segment, true, ready(), term(), leader(), members(), condition());
     }
 
-    /** Old and new ones while a change is under way: a proof of leadership needs them all. */
+    /**
+     * Returns the node ids of the voting replicas. During a configuration change the list has both the old and the new
+     * ones, because a leadership check needs them all.
+     */
     public List<String> members() {
         return division.getRaftConf().getAllPeers().stream()
                 .map(peer -> peer.getId().toString())

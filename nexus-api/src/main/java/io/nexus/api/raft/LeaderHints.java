@@ -7,17 +7,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads which segment as others said: by heartbeats, with the term in which it was so, or in answers to forwarded
- * commands. A hint is forgotten when nobody has repeated it for some seconds, or a dead owner would be named for ever.
- * Thread-safe, never blocks. Wrong hints cost a retry, nothing else.
+ * Caches what other nodes report about the leader of each segment. Hints come from heartbeats, which include the term,
+ * and from responses to forwarded commands, which do not. A hint expires unless it is repeated, so a dead leader is
+ * eventually forgotten. A wrong hint only costs a retry. Thread-safe and non-blocking.
  */
 public final class LeaderHints {
-    /** Ten heartbeats. */
+    /** Ten heartbeat intervals. */
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ConcurrentMap<Integer, Hint> hints = new ConcurrentHashMap<>();
     private final LongSupplier nanos;
 
+    /** A reported leader, and the {@link System#nanoTime} at which the report arrived. */
     public record Hint(long term, String nodeId, long saidNanos) {}
 
     public LeaderHints() {
@@ -28,18 +29,19 @@ public final class LeaderHints {
         this.nanos = nanos;
     }
 
-    /** A node claims to lead the segment in a term, or someone who knows says so; older terms are ignored. */
+    /** Records that the node leads the segment in the given term. A hint with an older term is ignored. */
     public void learn(int segment, long term, String nodeId) {
         Hint learnt = new Hint(term, nodeId, nanos.getAsLong());
         hints.merge(segment, learnt, (known, given) -> given.term >= known.term ? given : known);
     }
 
-    /** A node that was asked says that another one leads, without a term: believed until somebody names one. */
+    /** Records a redirect, which has no term. It replaces the cached leader and keeps the cached term. */
     public void redirect(int segment, String nodeId) {
         Hint learnt = new Hint(0, nodeId, nanos.getAsLong());
         hints.merge(segment, learnt, (known, given) -> new Hint(known.term, given.nodeId, given.saidNanos));
     }
 
+    /** Returns the hint for the segment, or null if there is none or it has expired. */
     public @Nullable Hint hint(int segment) {
         Hint hint = hints.get(segment);
         return hint == null || nanos.getAsLong() - hint.saidNanos > KEPT_NANOS ? null : hint;

@@ -5,28 +5,28 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes which groups run on this node and who their members are. Never blocks; a future may fail although the change
- * happened, and each operation does nothing where it is done already, so that it can be asked for again.
+ * Creates and removes this node's replicas, and changes the configuration of Raft groups. No method blocks. A future
+ * may fail even though the change took effect, so every operation is idempotent and can be retried.
  */
 public interface RaftGroupControl {
-    /** Founds the group with all its members; the same call on each of them. */
+    /** Bootstraps the Raft group with its initial voting replicas. Each of those nodes makes the same call. */
     CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members);
 
-    /** Starts an empty member that waits for the leader to take it in; it cannot vote or stand before. */
+    /** Starts an empty replica that waits for the leader to add it. Until then it cannot vote or start an election. */
     CompletableFuture<Void> createEmpty(int segment);
 
-    /** Gives a member's seat to another node, where {@link #createEmpty} was done before. Only on the leader. */
+    /** Replaces a voting replica with one on another node, which must have called {@link #createEmpty}. Leader only. */
     CompletableFuture<Void> replaceMember(int segment, String oldNodeId, NodeEntry replacement);
 
-    /** Takes a node in, where {@link #createEmpty} was done before. Only on the leader. */
+    /** Adds a voting replica on a node that has called {@link #createEmpty}. Leader only. */
     CompletableFuture<Void> addMember(int segment, NodeEntry node);
 
-    /** Lets a member go; never the leader itself, nor the last one. Only on the leader. */
+    /** Removes a voting replica, but never the leader or the last replica. Leader only. */
     CompletableFuture<Void> dropMember(int segment, String nodeId);
 
-    /** Hands leadership to another member; writes wait for the moment that it takes. Only on the leader. */
+    /** Transfers leadership to another voting replica. Writes wait during the transfer. Leader only. */
     CompletableFuture<Void> transferLeadership(int segment, String nodeId);
 
-    /** Stops the group here and deletes its log; its rows stay in the store. */
+    /** Stops this node's replica and deletes its Raft log. The segment's rows stay in the store. */
     CompletableFuture<Void> removeGroup(int segment);
 }

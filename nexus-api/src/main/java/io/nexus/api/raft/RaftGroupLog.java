@@ -4,34 +4,37 @@ import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.ratis.BatchMessage;
 import org.jspecify.annotations.Nullable;
 
-/** The log of one group as its batcher sees it: the port behind which Ratis is. */
+/** The log of one Raft group, as its batcher uses it. This interface hides Ratis from the batcher. */
 public interface RaftGroupLog {
-    /** What this member can do for a proposal now. Any thread, never blocks. */
+    /** Returns whether this replica can accept a proposal now. Thread-safe and non-blocking. */
     Standing standing();
 
-    /** Node id of the group's leader as far as this member knows. Any thread, never blocks. */
+    /** Returns the node id of the leader, or null if this replica knows none. Thread-safe and non-blocking. */
     @Nullable
     String leader();
 
     /**
-     * Proposes a batch. Called by one thread at a time for each group; may block shortly on the group's lock. Never
-     * throws: the answer comes exactly once, on any thread (Ratis' own among them, some with the group's lock held), so
-     * the receiver must only hand over.
+     * Proposes a batch. For each Raft group, only one thread at a time may call this method. It may block briefly on
+     * the group's lock, and never throws.
+     *
+     * <p>The callback is invoked exactly once, on any thread. That may be a Ratis thread that holds the group's lock,
+     * so the callback must pass any real work to another thread.
      */
     void propose(Batch batch, AnswerSink sink);
 
+    /** Whether a replica can accept proposals. */
     enum Standing {
-        /** Leads and has applied everything that earlier leaders committed. */
+        /** This replica leads and has applied everything that earlier leaders committed. */
         READY,
-        /** Leads, but is not ready to serve. */
+        /** This replica leads but cannot serve yet. */
         NOT_READY,
         NOT_LEADER,
-        /** The group does not run here. */
+        /** The Raft group is not running on this node. */
         CLOSED;
 
         public SubmitFailure failure() {
             return switch (this) {
-                case READY -> throw new IllegalStateException("a ready group refuses nothing");
+                case READY -> throw new IllegalStateException("READY does not correspond to a failure");
                 case NOT_READY -> SubmitFailure.NOT_READY;
                 case NOT_LEADER -> SubmitFailure.NOT_LEADER;
                 case CLOSED -> SubmitFailure.CLOSED;
@@ -39,9 +42,9 @@ public interface RaftGroupLog {
         }
     }
 
-    /** Exactly one of the two. */
+    /** Receives the result of a proposal. Exactly one of the two methods is called. */
     interface AnswerSink {
-        /** The batch was applied. */
+        /** Reports that the batch was committed and applied. */
         void applied(BatchMessage.Result result);
 
         void refused(SubmitRefusal refusal);

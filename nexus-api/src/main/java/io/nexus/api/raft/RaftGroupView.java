@@ -3,22 +3,23 @@ package io.nexus.api.raft;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What this node knows of one group; a cheap immutable snapshot. */
+/** A read-only view of the Raft groups on this node. Calls are cheap and return immutable values. */
 public interface RaftGroupView {
-    /** State of the group on this node; never null: an unhosted segment has hosted() false. */
+    /** Returns the state of this node's replica. Never null: without a replica, {@code hosted()} is false. */
     GroupState group(int segment);
 
-    /** Node id of the segment's owner as far as this node knows, from its own member or from heartbeats. */
+    /** Returns the node id of the segment's leader according to the local replica or to heartbeats; null if unknown. */
     @Nullable
     String owner(int segment);
 
     /**
-     * One group on this node.
+     * The state of one Raft group on this node.
      *
-     * @param leaderReady this node leads the group and has applied all that earlier leaders committed
-     * @param term current term of this member, larger in every later incarnation of the segment; read at the moment of the call: proofs of leadership rest on it
-     * @param members node ids of the group's configuration; while it changes, those before and those after
-     * @param condition starting, live, installing or stopped
+     * @param leaderReady whether this node leads and has applied everything that earlier leaders committed
+     * @param term the replica's term, which also increases across incarnations of the segment. It is read at the time
+     *     of the call and never cached, because leadership checks depend on it
+     * @param members the node ids in the Raft configuration; during a change, both the old and the new ones
+     * @param condition the life-cycle state of the replica
      */
     record GroupState(
             int segment,
@@ -30,12 +31,13 @@ public interface RaftGroupView {
             Condition condition) {
         private static final long OWN_BITS = 0xffff_ffffL;
 
-        /** The term as the group itself counts it, without the incarnation of the segment. */
+        /** Returns the plain Raft term, without the incarnation of the segment. */
         public long ownTerm() {
             return term & OWN_BITS;
         }
     }
 
+    /** The life-cycle state of a replica. An INSTALLING replica is fetching a snapshot of the segment. */
     enum Condition {
         UNHOSTED,
         STARTING,

@@ -6,12 +6,12 @@ import java.util.UUID;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Who this node is, and where it keeps and serves its groups.
+ * The identity, storage directory and listen address of this node's Ratis server.
  *
- * @param directory holds the groups' logs and nothing else; made if it is not there
- * @param host address to listen on, {@code 0.0.0.0} for all; the members' addresses are in their seats
- * @param overrides Ratis' keys that differ from {@code RatisSettings}, for tests
- * @param incarnations the one that a segment's group should be of, as far as this node knows; does not block
+ * @param directory holds the Raft logs and nothing else; created if it is missing
+ * @param host the address to listen on, or {@code 0.0.0.0} for all; peers dial the address in the topology
+ * @param overrides Ratis properties that replace those of {@code RatisSettings}; for tests
+ * @param incarnations returns the newest incarnation of a segment that this node knows; must not block
  */
 public record RaftSetup(
         String nodeId,

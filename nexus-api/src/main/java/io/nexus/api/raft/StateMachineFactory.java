@@ -9,22 +9,27 @@ import java.util.List;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the state machine of a group when the group is started on this node. Called on Ratis' threads. */
+/** Creates the state machine of a replica when its Raft group starts on this node. Called on Ratis threads. */
 @FunctionalInterface
 public interface StateMachineFactory {
     /**
-     * A new one for each call, not yet initialized: Ratis does that and closes it.
+     * Returns a new state machine. Ratis initializes and closes it.
      *
-     * @param incarnation of the segment's stream that the group's log belongs to
-     * @param hooks what the machine is to tell the node
+     * @param incarnation the incarnation of the segment that the Raft log belongs to
+     * @param hooks receives the events of the state machine
      */
     Machine create(int segment, int incarnation, GroupHooks hooks);
 
-    /** A state machine and what the node needs to know of it. Thread-safe, never blocks. */
+    /**
+     * A Ratis state machine, with the extra operations that the node needs. Thread-safe. Only {@link #flush} and
+     * {@link #prepareClose} block.
+     */
     interface Machine {
         StateMachine ratis();
 
-        /** True while the member fell behind the log and pulls the segment from elsewhere: it must not serve. */
+        /**
+         * Returns true while the replica fetches a snapshot of the segment from another node. It must not serve then.
+         */
         boolean installing();
 
         /** See {@link io.nexus.statemachine.engine.Engine#due}. */
@@ -35,9 +40,9 @@ public interface StateMachineFactory {
             return 0;
         }
 
-        /** The rows of this member are not what the log made: pulls the segment anew before it applies more. */
+        /** Makes a corrupt replica fetch the whole segment from another node before it applies the next entry. */
         default void renew() {
-            // A machine that does not keep its rows in the node's store has nothing to pull.
+            // A state machine that keeps no rows in the node's store has nothing to fetch.
         }
 
         /** See {@link EngineTurns#inspect}. */
@@ -47,18 +52,18 @@ public interface StateMachineFactory {
 
         /** See {@link EngineTurns#condemn}. */
         default void condemn(String because) {
-            // A machine without an engine has no invariants.
+            // A state machine without an engine has no invariants.
         }
 
         /**
-         * Makes durable what this node's store has, of all segments, so that the snapshots that are asked for next need not
-         * do it while their groups wait. Blocks.
+         * Flushes the node's store, for all segments. The snapshots that follow then need not flush it while their Raft
+         * groups wait. Blocks.
          */
         default void flush() {
-            // A machine that does not keep its rows in the node's store has nothing to make durable.
+            // A state machine that keeps no rows in the node's store has nothing to flush.
         }
 
-        /** Called once before the group is closed or removed on purpose. May block for some seconds. */
+        /** Called once before a planned close or removal of the replica. May block for a few seconds. */
         void prepareClose();
 
         static Machine of(StoreStateMachine machine) {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
-/** The state machine that keeps its rows in the node's store. */
+/** Adapts the production state machine, which keeps its rows in the node's store, to {@code Machine}. */
 record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFactory.Machine {
     @Override
     public StateMachine ratis() {

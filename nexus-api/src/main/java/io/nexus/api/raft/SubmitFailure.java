@@ -1,17 +1,23 @@
 package io.nexus.api.raft;
 
-/** Why a group on this node did not decide a command. Only UNKNOWN leaves open whether it was. */
+/**
+ * The reason why an attempt to submit a command produced no outcome. Only after UNKNOWN may the command still take
+ * effect. Responses to forwarded commands carry these names.
+ */
 public enum SubmitFailure {
-    /** Another node leads, or none; the command was not appended. */
+    /** This node is not the leader. The command was not appended. */
     NOT_LEADER,
-    /** This node leads but is not ready to serve (new leader, stepping down, installing). Not appended. */
+    /** This node leads but cannot serve: it was just elected, is stepping down or is installing. Not appended. */
     NOT_READY,
-    /** A queue is at its limit. Not appended. */
+    /** A queue is full. The command was not appended. */
     OVERLOADED,
-    /** The group does not run here (stopped, removed, starting). Not appended. */
+    /** The Raft group is stopped, removed or still starting on this node. The command was not appended. */
     CLOSED,
-    /** The command's time was over before it was appended. */
+    /** The deadline passed before the command was appended. */
     EXPIRED,
-    /** Appended perhaps: leadership was lost or the time was over in mid-flight. Propose again with the same id. */
+    /**
+     * The command may have been appended: leadership was lost or a timeout expired while it was in flight. The caller
+     * proposes it again with the same id.
+     */
     UNKNOWN
 }

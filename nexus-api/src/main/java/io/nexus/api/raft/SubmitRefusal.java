@@ -3,10 +3,10 @@ package io.nexus.api.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why one attempt did not get its command decided.
+ * The result of an attempt that produced no outcome, with hints for the retry.
  *
- * @param leaderHint node id of who may know better; null if unknown
- * @param retryAfterMillis estimated time until there is room; 0 where it has no meaning
+ * @param leaderHint the node id of the probable leader; null if unknown
+ * @param retryAfterMillis the estimated time until the queue has room; 0 unless the failure is OVERLOADED
  */
 public record SubmitRefusal(SubmitFailure failure, @Nullable String leaderHint, long retryAfterMillis) {
     public static SubmitRefusal of(SubmitFailure failure) {
@@ -21,7 +21,7 @@ public record SubmitRefusal(SubmitFailure failure, @Nullable String leaderHint, 
         return new SubmitRefusal(SubmitFailure.OVERLOADED, null, retryAfterMillis);
     }
 
-    /** True if the command may have been decided all the same. */
+    /** Returns whether the command may take effect despite this refusal. */
     public boolean unknown() {
         return failure == SubmitFailure.UNKNOWN;
     }

@@ -4,15 +4,18 @@ import java.time.InstantSource;
 import java.util.OptionalLong;
 
 /**
- * The time that an owner writes into what it proposes: leases begin and end by it. Thread-safe, never blocks. The
- * state's clock is the largest stamp applied, so that stamps may go back.
+ * Supplies the timestamps that a leader writes into its log entries, and by which leases start and expire. Timestamps
+ * may go backwards, because the state machine uses the largest one that it has applied. Thread-safe and non-blocking.
  */
 @FunctionalInterface
 public interface TimestampSource {
-    /** Milliseconds since the epoch; empty while this node cannot tell whether its clock is right: it proposes nothing then. */
+    /**
+     * Returns milliseconds since the epoch, or empty while this node cannot verify its clock. The node proposes nothing
+     * during that time.
+     */
     OptionalLong millis();
 
-    /** A clock that is trusted as it is. */
+    /** Returns a source that trusts the given clock without verification. */
     static TimestampSource of(InstantSource clock) {
         return () -> OptionalLong.of(clock.millis());
     }

@@ -303,7 +303,7 @@ final class ConfigLoaderTest {
             NEXUS_PEERS          | nexus_          | cluster.peers: peer "nexus_:9002" is not an address
             NEXUS_PEERS          | [:::1]:9002     | cluster.peers: peer "[:::1]:9002" is not an address
             NEXUS_PEERS          | a,A             | cluster.peers: peer a:9002 is listed twice
-            NEXUS_PEERS          | a,b,c,d,e,f,g,h,i | cluster.peers: there are 10 nodes with this one
+            NEXUS_PEERS          | a,b,c,d,e,f,g,h,i | cluster.peers: the list has 10 nodes including this one
             NEXUS_PEER_ADDR      | :0              | NEXUS_PEER_ADDR (cluster.peer_addr): expected an address like :9002
             NEXUS_RAFT_ADDR      | 127.0.0.1:0     | NEXUS_RAFT_ADDR (cluster.raft_addr): expected an address like :9002
             NEXUS_PEER_ADDR      | n-:9002         | cluster.advertise_host: the other nodes could not reach this one

@@ -17,7 +17,9 @@ final class LatePortsTest {
     void clock_isThatOfTheCluster_andSaysNothingBeforeItIsKnown() {
         StartupGate ports = new StartupGate(new NodeEntry("n", "n", "h:1", "h:2", "h:3", "h:4"), 4, 150);
         InstantSource clock = ports.clock();
-        assertThatThrownBy(clock::millis).isInstanceOf(ProblemException.class).hasMessageContaining("not in a cluster");
+        assertThatThrownBy(clock::millis)
+                .isInstanceOf(ProblemException.class)
+                .hasMessageContaining("not joined a cluster");
 
         ports.open(new StartupGate.Ports(null, null, null, null, null, null, () -> stamp, null));
         assertThatThrownBy(clock::millis).isInstanceOf(ProblemException.class).hasMessageContaining("clock");

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Work that many wake and one thread does: a step runs on the executor, never twice at a time, and once more if it was
- * woken meanwhile. Thread-safe, never blocks the one who wakes.
+ * Runs a task on an executor whenever it is woken. The task never runs concurrently with itself, and all wake-ups
+ * during a run cause just one more run. Thread-safe; {@link #wake} never blocks.
  */
 public final class CoalescingTask {
     private static final Logger LOG = LoggerFactory.getLogger(CoalescingTask.class);
@@ -18,7 +18,11 @@ public final class CoalescingTask {
     private final Runnable rejected;
     private final AtomicInteger wakes = new AtomicInteger();
 
-    /** @param rejected runs on the thread of who woke when the executor was shut down */
+    /**
+     * Creates the task.
+     *
+     * @param rejected runs on the waking thread if the executor rejects the task, as it does after shutdown
+     */
     public CoalescingTask(Executor executor, Runnable step, Runnable rejected) {
         this.executor = executor;
         this.step = step;
@@ -42,7 +46,7 @@ public final class CoalescingTask {
             try {
                 step.run();
             } catch (RuntimeException e) {
-                LOG.atError().setCause(e).log("a step failed, the next one goes on");
+                LOG.atError().setCause(e).log("A task failed; it will run again when it is next woken");
             }
             seen = wakes.addAndGet(-seen);
         } while (seen != 0);

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A single thread as its users want it: what fails on it is logged and not swallowed, and what comes after it was
- * stopped is dropped.
+ * Wraps a single-threaded scheduler as an event loop. It logs the exceptions of tasks, which the scheduler would
+ * swallow, and drops tasks that are submitted after shutdown. Thread-safe.
  */
 public final class EventThread {
     private static final Logger log = LoggerFactory.getLogger(EventThread.class);
@@ -24,7 +24,7 @@ public final class EventThread {
         this.executor = executor;
     }
 
-    /** Runs the task soon; false if the thread was stopped. */
+    /** Queues the task, and returns false if the scheduler has been shut down. */
     public boolean run(Runnable task) {
         try {
             executor.execute(() -> guarded(task));
@@ -34,15 +34,19 @@ public final class EventThread {
         }
     }
 
+    /** Runs the task once after the delay. */
     public void after(long millis, Runnable task) {
         try {
             ScheduledFuture<?> unused = executor.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopped) {
-            log.atDebug().log("a timer was set after the stop");
+            log.atDebug().log("Dropped a timer that was set after shutdown");
         }
     }
 
-    /** At once, and again so long after each run: a pause of the process is not made up for. */
+    /**
+     * Runs the task now, and again with the given delay after each run, even a failed one. Runs that a process pause
+     * has skipped are not made up.
+     */
     public void every(long millis, Runnable task) {
         repeat(0, TimeUnit.MILLISECONDS.toNanos(millis), task);
     }
@@ -57,11 +61,11 @@ public final class EventThread {
             ScheduledFuture<?> unused = executor.scheduleWithFixedDelay(
                     () -> guarded(task), initialDelayNanos, intervalNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopped) {
-            log.atDebug().log("a timer was set after the stop");
+            log.atDebug().log("Dropped a timer that was set after shutdown");
         }
     }
 
-    /** Hands a result over to this thread, when it is there. */
+    /** Calls the handler on this thread when the future completes. */
     public <T> void when(CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable Throwable> handler) {
         CompletableFuture<T> unused =
                 future.whenComplete((result, failure) -> run(() -> handler.accept(result, failure)));
@@ -71,7 +75,7 @@ public final class EventThread {
         try {
             task.run();
         } catch (RuntimeException e) {
-            log.atError().setCause(e).log("unexpected failure");
+            log.atError().setCause(e).log("A task failed unexpectedly");
         }
     }
 }

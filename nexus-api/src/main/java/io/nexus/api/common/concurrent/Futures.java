@@ -30,13 +30,13 @@ public final class Futures {
                 .thenCompose(Function.identity());
     }
 
-    /** The values in order. Fails if one of the futures does, but only after all are complete. */
+    /** Returns the values in order. Fails if one of the futures does, but only after all are complete. */
     public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
     }
 
-    /** The values of those that succeed, in order, once all are complete. Never fails. */
+    /** Returns the values of the futures that succeed, in order, once all are complete. Never fails. */
     public static <T> CompletableFuture<List<T>> successes(List<CompletableFuture<T>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .handle((done, thrown) -> futures.stream()
@@ -45,7 +45,7 @@ public final class Futures {
                         .toList());
     }
 
-    /** The deadline that leaves this share of the remaining time. */
+    /** Returns an earlier deadline that allows {@code 1 / divisor} of the remaining time. */
     public static long share(long deadlineNanos, int divisor) {
         long now = System.nanoTime();
         return now + (deadlineNanos - now) / divisor;

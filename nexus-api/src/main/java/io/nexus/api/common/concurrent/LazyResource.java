@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that one thread uses, opened when that first needs it. Any thread may close it and does not wait: if it is in
- * use, whoever uses it frees it afterwards.
+ * Holds a resource that is opened on first use and used by one thread at a time. Any thread may close it without
+ * waiting: if the resource is in use, the using thread releases it when it has finished.
  */
 public final class LazyResource<T> implements AutoCloseable {
     private static final long OPEN_SECONDS = 10;
@@ -24,13 +24,18 @@ public final class LazyResource<T> implements AutoCloseable {
     private volatile boolean closed;
     private @Nullable T open;
 
-    /** @param opener completes with nothing if there is nothing to be had */
+    /**
+     * Creates the holder.
+     *
+     * @param opener opens the resource; its future completes empty if the resource is unavailable
+     * @param free releases the resource
+     */
     public LazyResource(Supplier<CompletableFuture<Optional<T>>> opener, Consumer<T> free) {
         this.opener = opener;
         this.free = free;
     }
 
-    /** Null if it is closed, or could not be opened. */
+    /** Runs the task on the resource and returns its result; null if the resource is closed or cannot be opened. */
     public <R> @Nullable R use(Function<T, R> task) {
         inUse.lock();
         try {

@@ -1,4 +1,4 @@
-/** Thread, executor and future utilities that the server packages share. */
+/** Thread, executor, future and shutdown utilities that the server packages share. */
 @NullMarked
 package io.nexus.api.common.concurrent;
 

@@ -1,16 +1,23 @@
 package io.nexus.api.raft.batch;
 
 /**
- * Whether it is worth waiting for callers who were just answered. Programs that keep a number of calls under way are back at
- * once, and fill the next batch. Subscribers call whenever they like: waiting finds as many of them as not waiting, and only
- * costs them time. So this compares how fast commands come while others are under way, and right after. It decides after
- * some waits, and asks again after a time that doubles each time the answer is no. Used under the lock of {@link BatchScheduler}.
+ * Decides whether {@link BatchScheduler} should linger, that is, delay the next round for callers that just received a
+ * response.
+ *
+ * <p>A closed-loop client keeps a fixed number of calls in flight, so it sends its next command right after a response,
+ * and lingering fills the next batch. Independent subscribers arrive at their own pace, and lingering only delays them.
+ * The policy tells the two apart by comparing the arrival rate during a round with the rate while lingering after it.
+ *
+ * <p>It measures over a trial of several rounds with lingering enabled. After a negative result it disables lingering
+ * for a number of rounds that doubles with each negative result in a row, and then runs another trial.
+ *
+ * <p>Guarded by the lock of {@link BatchScheduler}.
  */
 final class AdaptiveLingerPolicy {
     private static final int WAITS = 16;
     private static final int PAUSE_MIN = 64;
     private static final int PAUSE_MAX = 2_048;
-    /** How many times as fast they must come as at other times. */
+    /** Lingering stays enabled if commands arrive more than this many times as fast after a response as before. */
     private static final double FASTER = 2;
 
     private boolean waits = true;
@@ -21,19 +28,19 @@ final class AdaptiveLingerPolicy {
     private long cameAfter;
     private long afterNanos;
 
-    /** So many commands came while a wave was under way and nobody had been answered yet. */
+    /** Records the arrivals between the start of a round and its first response. */
     void meanwhile(long commands, long nanos) {
         cameMeanwhile += commands;
         meanwhileNanos += nanos;
     }
 
-    /** So many came while callers were waited for. */
+    /** Records the arrivals during a linger period. */
     void after(long commands, long nanos) {
         cameAfter += commands;
         afterNanos += nanos;
     }
 
-    /** To be asked once after each wave. */
+    /** Returns whether to linger now. Call it at most once after each round, because it also counts the rounds. */
     boolean areWorthWaiting() {
         wavesLeft--;
         if (wavesLeft > 0) {

@@ -5,22 +5,25 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** What waits for a segment's next batch, and whether anybody waits for it. Any thread adds, one at a time takes. */
+/**
+ * The commands that wait for a segment's next batch. It counts separately those that have a waiting caller. Any thread
+ * may add, but only one thread at a time may peek and poll.
+ */
 final class AttemptQueue {
     private final Queue<CommandAttempt> attempts = new ConcurrentLinkedQueue<>();
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicInteger callers = new AtomicInteger();
     private final BatchScheduler waves;
 
-    /** @param waves hear of commands that have a caller */
+    /** Creates a queue that reports each command with a caller to the scheduler. */
     AttemptQueue(BatchScheduler waves) {
         this.waves = waves;
     }
 
     /**
-     * Counts one that must be added or dropped then.
+     * Reserves a place for the attempt. The caller must follow with {@link #add} or {@link #drop}.
      *
-     * @return how many are ahead of it
+     * @return the number of attempts ahead of it
      */
     int announce(CommandAttempt attempt) {
         int ahead = size.getAndIncrement();
@@ -43,7 +46,7 @@ final class AttemptQueue {
         }
     }
 
-    /** The next one, which stays. */
+    /** Returns the next attempt without removing it, or null if the queue is empty. */
     @Nullable
     CommandAttempt peek() {
         return attempts.peek();

@@ -12,34 +12,38 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Lets the batches of a node's segments leave together, the next ones when all of them have been answered. An entry of a
- * log costs the members as much processor time as twenty commands, more when it is alone on its way through a dozen cold
- * threads; so fewer and fuller entries serve more callers, and serve them sooner, when the cores are full. Then segments
- * take turns, too, who waited longest first: of the same callers twice as many are in a batch that leaves when all others
- * have left as in one that leaves with them.
+ * Decides when the segments that this node leads may propose their next batches. The goal is fewer and fuller log
+ * entries when CPU is scarce: an entry costs the replicas as much CPU time as twenty commands, and more if it is the
+ * only one to pass through a dozen idle threads.
  *
- * <p>Who was just answered asks again within moments: gateways and forwarding nodes keep calls under way. A wave that
- * followed at once would miss them and split the callers into ever smaller groups. So it waits until as many commands are
- * there as were waiting or answered, but no longer than some waves take. A node that was quiet for that long lets a command
- * go at once, and so it does with a single caller. The freer the cores are, the shorter it waits: where they have time, more
- * entries cost nothing, and waiting would. Nor does it wait for callers who do not come back ({@link AdaptiveLingerPolicy}), unless other segments
- * wait as well, and not for long yet, and many call: whoever comes meanwhile shares an entry.
+ * <p><b>Rounds.</b> The batches of all waiting segments are proposed together, as one round. The next round starts when
+ * all of them have completed. Under CPU pressure a round admits only a few segments, the longest waiting first. With
+ * the same callers, a batch that waits for the other segments is twice as large as one that runs beside them.
  *
- * <p>A batch that takes much longer than others, because its group has no majority for instance, is left behind. Thread-safe;
- * wakes without its lock held.
+ * <p><b>Lingering.</b> BNGs and forwarding nodes send their next commands right after a response. A round that started
+ * immediately would miss these commands and split the callers into ever smaller batches. The scheduler therefore
+ * lingers until as many commands are queued as were waiting or completed in the last round, or until a timeout. The
+ * timeout is proportional to the average round time and to the CPU pressure, so a node with spare CPU does not linger.
+ * A single caller, or the first one after an idle period, is not delayed either. If no segment is waiting,
+ * {@link AdaptiveLingerPolicy} decides whether to linger; otherwise {@link #mayWait} does.
+ *
+ * <p><b>Slow rounds.</b> If a batch takes much longer than usual, for example because its Raft group has no quorum, the
+ * next round starts without it.
+ *
+ * <p>Thread-safe. The scheduler never holds its lock while it wakes a segment.
  */
 final class BatchScheduler {
-    /** How many times as long as a wave takes the next one may wait for callers. */
+    /** The linger timeout at full CPU pressure, as a multiple of the average round time. */
     private static final double PATIENCE = 2.5;
-    /** How many times as long as others a wave may take until the next one leaves without waiting for its rest. */
+    /** A round is slow once it has taken this many times the average round time, and at least the minimum below. */
     private static final int SLOW = 4;
 
     private static final long SLOW_MIN_NANOS = 50_000_000;
-    /** So many times as long as a batch may wait for callers a segment may wait for its turn, until nobody is waited for. */
+    /** The scheduler stops lingering once a segment has waited for this many times the maximum linger time. */
     private static final int TURN = 8;
-    /** So many must be likely to come while another segment waits for its turn: less is not worth its time. */
+    /** The number of commands that lingering must be expected to collect to justify delaying a waiting segment. */
     private static final int MORE = 4;
-    /** Of processor time, from which on segments take turns. */
+    /** The CPU pressure above which a round admits only a limited number of segments. */
     private static final double SHORT = 0.5;
     /** Each round contributes one part in this many to the moving average of the round time. */
     private static final int SMOOTHING_DIVISOR = 8;
@@ -49,14 +53,14 @@ final class BatchScheduler {
     private final long gatherMaxNanos;
     private final DoubleSupplier shortage;
     private final int turnsMax;
-    /** Commands that wait on this node. */
+    /** The number of queued commands that have a caller, over all segments of this node. */
     private final AtomicInteger queued = new AtomicInteger();
-    /** Commands that ever came. */
+    /** The number of commands with a caller that have arrived since the start. */
     private final AtomicLong came = new AtomicLong();
-    /** So many commands are waited for; 0 while a wave is under way, and when there is nobody to wait for. */
+    /** The number of queued commands that ends the current linger period; 0 while the scheduler is not lingering. */
     private volatile int expected;
 
-    /** Since when, the longest first. */
+    /** The wake callbacks of the segments that wait for a round, with the start of each wait, oldest first. */
     private final Map<Runnable, Long> waiting = new LinkedHashMap<>();
 
     private final Set<Runnable> admitted = new HashSet<>();
@@ -64,26 +68,30 @@ final class BatchScheduler {
     private int underWay;
     private int answered;
     private boolean anyAnswered;
+    /** The number of queued commands when the round's first response arrived. */
     private int others;
+
     private long leftNanos;
     private long usualNanos;
     private final AdaptiveLingerPolicy comebacks = new AdaptiveLingerPolicy();
-    /** When the wave left, or else when waiting began: how many had come. */
+    /** The arrival count at the start of the current round or linger period. */
     private long cameBefore;
 
     private long waitingSince;
 
-    /** Runs a task once after a time, or earlier when the node is closing. Never blocks. */
+    /** Runs a task once after a delay, or immediately if the node is shutting down. Never blocks. */
     @FunctionalInterface
     interface Later {
         void run(Runnable task, long afterNanos);
     }
 
     /**
-     * @param clock nanoseconds, as {@link System#nanoTime}
-     * @param gatherMax the longest wait for callers who were just answered
-     * @param shortage of processor time, 0 to 1: without it nobody is waited for
-     * @param turnsMax segments whose batches may be under way together while it is short
+     * Creates a scheduler.
+     *
+     * @param clock returns nanoseconds, like {@link System#nanoTime}
+     * @param gatherMax the upper bound of the linger timeout
+     * @param shortage returns the CPU pressure, from 0 to 1; at 0 the scheduler never lingers
+     * @param turnsMax the number of segments that a round admits under CPU pressure
      */
     BatchScheduler(Later later, LongSupplier clock, Duration gatherMax, DoubleSupplier shortage, int turnsMax) {
         this.later = later;
@@ -93,7 +101,7 @@ final class BatchScheduler {
         this.gatherMaxNanos = gatherMax.toNanos();
     }
 
-    /** One more command waits. */
+    /** Records that a command was queued, and starts the next round if that completes the linger period. */
     void arrived() {
         came.incrementAndGet();
         if (queued.incrementAndGet() < expected || expected == 0) {
@@ -106,21 +114,21 @@ final class BatchScheduler {
         leaving.forEach(Runnable::run);
     }
 
-    /** How many commands with a caller ever came. */
+    /** Returns the number of commands with a caller that have arrived since the start. */
     long came() {
         return came.get();
     }
 
-    /** One of them waits no longer. */
+    /** Records that a command left its queue. */
     void taken() {
         queued.decrementAndGet();
     }
 
     /**
-     * May a batch leave now?
+     * Asks whether a segment may propose a batch now.
      *
-     * @param wake called when it may, if not; stands for the segment
-     * @return the wave that it belongs to, which must be told when it is answered; 0: not yet
+     * @param wake identifies the segment; if the segment must wait, it is called when the segment is admitted
+     * @return the number of the round, which the caller must pass to {@link #answered}; 0 if the segment must wait
      */
     synchronized long admits(Runnable wake) {
         if (admitted.remove(wake)) {
@@ -135,7 +143,7 @@ final class BatchScheduler {
         return wave;
     }
 
-    /** The segment has nothing to send after all. */
+    /** Gives up the segment's place in the current round, if it has one, because it has nothing to propose. */
     void forgo(Runnable wake) {
         long left;
         synchronized (this) {
@@ -144,17 +152,21 @@ final class BatchScheduler {
         answered(left, 0);
     }
 
-    /** A batch of that wave, with so many commands, is not under way any more. Before its callers hear of it. */
+    /**
+     * Records that a batch is no longer in flight. Must be called before the callers receive their responses.
+     *
+     * @param commands the number of applied commands in the batch that have a caller
+     */
     void answered(long ofWave, int commands) {
         List<Runnable> leaving = List.of();
         long gatherNanos = 0;
         synchronized (this) {
             if (ofWave != wave) {
-                return; // left behind
+                return; // the round was abandoned as slow
             }
             long now = clock.getAsLong();
             if (answered == 0) {
-                others = queued.get(); // later some of them are back already
+                others = queued.get(); // a later count would include callers that have already returned
             }
             if (!anyAnswered) {
                 anyAnswered = true;
@@ -185,7 +197,7 @@ final class BatchScheduler {
         }
     }
 
-    /** Whoever has not come back by now is not waited for. */
+    /** Ends the linger period that followed the given round, unless it has already ended. */
     private void gathered(long ofWave) {
         List<Runnable> leaving;
         synchronized (this) {
@@ -194,7 +206,7 @@ final class BatchScheduler {
         leaving.forEach(Runnable::run);
     }
 
-    /** Called now and then: the others do not wait for what takes too long. */
+    /** Starts the next round if the current one is slow. Called periodically. */
     void look(long nowNanos) {
         List<Runnable> leaving;
         synchronized (this) {
@@ -203,18 +215,24 @@ final class BatchScheduler {
                 return;
             }
             usualNanos = averageWith(nowNanos - leftNanos);
-            leaving = next(nowNanos, waiting.size()); // turns would take too long
+            leaving = next(nowNanos, waiting.size()); // admit all segments: they have waited long enough
         }
         leaving.forEach(Runnable::run);
     }
 
-    /** Other segments wait already, but none for long, and many call. */
+    /**
+     * Returns whether to linger although segments are waiting. That pays only if enough commands are likely to arrive
+     * and share an entry, and no segment has waited for long.
+     */
     private boolean mayWait(long nowNanos, long gatherNanos) {
         long likely = (came.get() - cameBefore) * gatherNanos / Math.max(1, nowNanos - leftNanos);
         return likely >= MORE && nowNanos - waiting.values().iterator().next() < TURN * gatherMaxNanos;
     }
 
-    /** The next wave: all that wait, or whose turn it is. With the lock held; they must be woken after it. */
+    /**
+     * Starts the next round and returns the wake callbacks of the admitted segments. The caller must hold the lock, and
+     * must run the callbacks after releasing it.
+     */
     private List<Runnable> next(long nowNanos) {
         return next(nowNanos, shortage.getAsDouble() > SHORT ? turnsMax : waiting.size());
     }

@@ -6,8 +6,8 @@ import io.nexus.statemachine.command.Envelope;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One try to get a command decided, in the queue of a batcher or of a forwarding stream. Until it is taken it can be
- * withdrawn, and then the command certainly was not proposed by it. Thread-safe.
+ * One attempt to submit a command, queued in a local batcher or on a forwarding link. An attempt can be withdrawn until
+ * it is taken from the queue, and a withdrawn attempt is guaranteed not to have been proposed. Thread-safe.
  */
 public final class CommandAttempt {
     private static final int QUEUED = 0;
@@ -23,8 +23,10 @@ public final class CommandAttempt {
     private final AtomicInteger state = new AtomicInteger(QUEUED);
 
     /**
-     * @param encoded the command in its durable form; not modified afterwards
-     * @param deadlineNanos of {@link System#nanoTime}; not proposed after it
+     * Creates an attempt in the queued state.
+     *
+     * @param encoded the command as it is stored in the log; must not be modified afterwards
+     * @param deadlineNanos the {@link System#nanoTime} after which the command must not be proposed
      */
     public CommandAttempt(int segment, Envelope envelope, byte[] encoded, long deadlineNanos, Answers answers) {
         this.segment = segment;
@@ -46,7 +48,7 @@ public final class CommandAttempt {
         return encoded;
     }
 
-    /** When it was made, by {@link System#nanoTime}. */
+    /** Returns the {@link System#nanoTime} at which the attempt was created. */
     public long sinceNanos() {
         return sinceNanos;
     }
@@ -55,17 +57,20 @@ public final class CommandAttempt {
         return deadlineNanos;
     }
 
-    /** Whoever is answered may have the next command at hand, so that it is worth waiting for. */
+    /** Returns whether a client waits for the response. Such a client may send its next command right afterwards. */
     boolean hasCaller() {
         return answers.isCaller();
     }
 
-    /** From here on the command may be decided; false if it was withdrawn before. */
+    /** Claims the attempt for sending, after which the command may take effect. Returns false if it was withdrawn. */
     public boolean take() {
         return state.compareAndSet(QUEUED, TAKEN);
     }
 
-    /** Gives the attempt up; false if it was taken before, so that its outcome is open. Never answered if true. */
+    /**
+     * Withdraws the attempt. Returns false if it was already taken, in which case the command may still take effect.
+     * After a successful withdrawal, only the withdrawing thread may report a result.
+     */
     public boolean withdraw() {
         return state.compareAndSet(QUEUED, WITHDRAWN);
     }
@@ -78,13 +83,13 @@ public final class CommandAttempt {
         answers.refused(this, refusal);
     }
 
-    /** Hears of the end of an attempt, once, on any thread. Must not block and must not throw. */
+    /** Receives the result of an attempt, at most once and on any thread. Must not block or throw. */
     public interface Answers {
         void decided(CommandAttempt attempt, CommandResult decided);
 
         void refused(CommandAttempt attempt, SubmitRefusal refusal);
 
-        /** False for what the node proposes by itself: nobody comes back with more when it is answered. */
+        /** Returns false for commands that the node proposes by itself, such as lease expiry. */
         default boolean isCaller() {
             return true;
         }

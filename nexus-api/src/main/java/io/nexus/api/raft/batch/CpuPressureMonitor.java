@@ -5,12 +5,13 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How short the machine is of processor time, whoever uses it: 0 while cores are free, 1 when nearly all of it is used.
- * Looked at by one thread, read by any.
+ * Measures CPU pressure from the smoothed CPU load of the whole machine, including other processes. The pressure rises
+ * linearly from 0, while CPU is spare, to 1, when almost all of it is in use. It starts at 1. One thread samples, and
+ * any thread may read.
  */
 final class CpuPressureMonitor {
     private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    /** Share of the processor time from which on work is worth saving. */
+    /** CPU load at or below which the pressure is 0. */
     private static final double FREE = 0.6;
 
     /** CPU load at or above which the pressure is 1. */
@@ -27,14 +28,14 @@ final class CpuPressureMonitor {
         return shortage;
     }
 
-    /** To be called more often than every quarter of a second. */
+    /** Samples the CPU load if the sample interval has passed. Must be called more often than that. */
     void look(long nowNanos) {
         if (nowNanos - lookedNanos < EVERY_NANOS) {
             return;
         }
         lookedNanos = nowNanos;
         double seen = system.getCpuLoad();
-        if (seen >= 0) { // else it cannot be known here
+        if (seen >= 0) { // negative if the platform does not report the load
             load = (load * (SMOOTHING_DIVISOR - 1) + seen) / SMOOTHING_DIVISOR;
             shortage = Math.min(1, Math.max(0, (load - FREE) / (FULL - FREE)));
         }

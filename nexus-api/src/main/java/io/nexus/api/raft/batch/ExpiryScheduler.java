@@ -21,21 +21,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * What an owner proposes by itself: the end of leases that are over, and a tick where nothing was proposed for a while,
- * so that the state's clock goes on (and because Ratis has bugs that only idle groups meet). Apply decides again what
- * really is due. Called by one thread at a time.
+ * Proposes the commands that a leader issues by itself: the expiry of leases, and a tick in an idle segment. The tick
+ * advances the state machine's clock, and avoids Ratis bugs that affect only idle Raft groups. When the state machine
+ * applies an expiry, it checks again whether each lease is due.
  *
- * <p>Many leases that end at once are taken away in small slices, which go along in the entries of allocations where there
- * are any: an allocation waits for one slice at most, and the node keeps a limit on how many it takes in a second, whichever
- * segments they are in. Callers come first: while there are any, a round takes a quarter of that, and where processor time is
- * short a fortieth. Nobody needs them sooner: a full pool gives an address whose lease is over to the next who asks.
+ * <p>When many leases expire at once, they are removed in small slices that share log entries with allocations. An
+ * allocation therefore waits for at most one slice, and the node limits its expiry rate over all segments. Clients have
+ * priority: while they are active, a round uses a quarter of the limits, and a fortieth under CPU pressure. Late expiry
+ * does no harm, because a full pool gives an address with an expired lease to the next request.
+ *
+ * <p>Called by one thread at a time.
  */
 public final class ExpiryScheduler {
     private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Of each limit, while there are callers. */
+    /** The fraction of each limit that a round uses while clients are active and CPU is spare. */
     private static final double SHARE_MAX = 0.25;
-    /** The same when the cores have no time to spare. */
+    /** The smallest fraction, which applies while clients are active and CPU is scarce. */
     private static final double SHARE_MIN = 0.025;
 
     private final RatisGroups groups;
@@ -50,13 +52,16 @@ public final class ExpiryScheduler {
     private long calledNanos = System.nanoTime();
 
     /**
-     * @param pace how often there is a round while leases end
-     * @param calm how often otherwise
-     * @param every how often a segment is looked at of which all that was due is taken care of
-     * @param dueMax leases in one round, of all segments together
-     * @param sliceMax leases of one segment in a round: whoever calls meanwhile waits for so many to be decided
-     * @param queueMax a segment with a longer queue has other worries
-     * @param tickAfter without an entry
+     * The intervals and size limits of expiry.
+     *
+     * @param pace the interval between rounds while leases are expiring
+     * @param calm the interval between rounds at other times
+     * @param every the interval between scans of a segment that has no backlog
+     * @param dueMax the maximum number of leases in one round, over all segments
+     * @param sliceMax the maximum number of leases of one segment in one round; a client may have to wait for one such
+     *     slice
+     * @param queueMax a segment with more queued commands is skipped
+     * @param tickAfter the time without a log entry after which a tick is proposed
      */
     public record Limits(
             Duration pace, Duration calm, Duration every, int dueMax, int sliceMax, int queueMax, Duration tickAfter) {
@@ -86,9 +91,9 @@ public final class ExpiryScheduler {
     }
 
     /**
-     * One round over the segments that this node owns. Never blocks.
+     * Runs one round over the segments that this node leads. Never blocks.
      *
-     * @return when the next one is due
+     * @return the delay until the next round
      */
     public Duration round(long nowNanos) {
         OptionalLong now = stamps.millis();
@@ -103,18 +108,18 @@ public final class ExpiryScheduler {
         double share = isQuiet(nowNanos) ? 1 : Math.max(SHARE_MIN, SHARE_MAX * (1 - batchers.shortage()));
         int left = (int) Math.ceil(limits.dueMax * share);
         int slice = (int) Math.ceil(limits.sliceMax * share);
-        turn++; // every segment is the first in its turn
+        turn++; // rotates the segment that goes first
         watches.keySet().retainAll(hosted.stream().map(HostedGroup::segment).toList());
         for (int i = 0; i < hosted.size() && left > 0; i++) {
             HostedGroup group = hosted.get(Math.floorMod(turn + i, hosted.size()));
             Watch watch = watches.computeIfAbsent(group.segment(), segment -> new Watch());
             watch.observe(group.appliedIndex(), nowNanos);
             if (!group.ready()) {
-                watch.hasMore = false; // somebody else's now
+                watch.hasMore = false; // the backlog is the new leader's job
             }
             SegmentBatcher batcher = batchers.get(group.segment());
             if (batcher != null && watch.underWay.get() > 0) {
-                batcher.wake(); // no caller's command took it along
+                batcher.wake(); // no client command has flushed the previous slice
             }
             if (batcher != null && hasTime(group, batcher, watch) && watch.isTime(nowNanos, limits.every)) {
                 left -= look(group, batcher, watch, Math.min(left, slice), nowNanos, nowMillis);
@@ -122,7 +127,10 @@ public final class ExpiryScheduler {
         }
     }
 
-    /** Nobody called for a while. That nobody did since the last round may mean that all are waiting. */
+    /**
+     * Returns whether no client command has arrived for a while. One round without arrivals is not enough, because all
+     * clients may be waiting for responses.
+     */
     private boolean isQuiet(long nowNanos) {
         long callsNow = batchers.calls();
         if (callsNow != calls) {
@@ -136,7 +144,7 @@ public final class ExpiryScheduler {
         return group.ready() && watch.underWay.get() == 0 && batcher.queued() <= limits.queueMax;
     }
 
-    /** How many leases were proposed to end. */
+    /** Proposes the segment's due expiries or a tick, and returns the number of leases proposed for expiry. */
     private int look(HostedGroup group, SegmentBatcher batcher, Watch watch, int limit, long nowNanos, long nowMillis) {
         List<Command> due = group.machine().due(nowMillis, limit);
         due.forEach(command -> propose(batcher, command, watch, nowNanos));
@@ -162,7 +170,9 @@ public final class ExpiryScheduler {
                 batcher.segment(), envelope, CommandCodec.encode(command), nowNanos + DEADLINE_NANOS, watch));
     }
 
-    /** What was seen of a group; an outcome is not waited for, the next round looks again. */
+    /**
+     * The expiry state of one segment. Outcomes are ignored, because a later scan finds any lease that is still due.
+     */
     private static final class Watch implements CommandAttempt.Answers {
         private final AtomicInteger underWay = new AtomicInteger();
         private long appliedIndex = -1;
@@ -171,7 +181,7 @@ public final class ExpiryScheduler {
         private boolean looked;
         private boolean hasMore;
 
-        /** There is more to do here, or it is long ago that there was nothing. */
+        /** Returns whether the segment has a backlog or its scan interval has passed. */
         boolean isTime(long nowNanos, Duration every) {
             return !looked || hasMore || nowNanos - lookedNanos >= every.toNanos();
         }
@@ -180,7 +190,11 @@ public final class ExpiryScheduler {
             return hasMore || underWay.get() > 0;
         }
 
-        /** @param more not all that is due was proposed */
+        /**
+         * Records a scan.
+         *
+         * @param more whether the scan reached its limit, so that more leases may be due
+         */
         void looked(long nowNanos, boolean more) {
             looked = true;
             lookedNanos = nowNanos;

@@ -4,13 +4,14 @@ import io.nexus.api.raft.metrics.ConsensusMetrics;
 import java.time.Duration;
 
 /**
- * Notices that this process stood still (SIGSTOP, a frozen virtual machine), and refuses writes for a moment after it.
+ * Detects that the whole process was paused (SIGSTOP, a frozen virtual machine), and refuses writes for a short time
+ * afterwards.
  *
- * <p>What reached the sockets during the pause is older than it looks: its callers gave up long ago, and a deadline that
- * is counted from the arrival would let it take effect anyhow, perhaps against what the same subscriber was given since.
- * A refusal changes nothing, and whoever is still there asks again or elsewhere.
+ * <p>Requests that reached the socket buffers during the pause are older than they appear. Their clients have timed
+ * out, but a deadline counted from the time of reading would still let them take effect, possibly undoing a newer
+ * allocation of the same subscriber. A refusal changes nothing, and a client that is still waiting retries.
  *
- * <p>Threads: {@link #beat} is called by one thread all the time, {@link #refuses} by any.
+ * <p>One thread calls {@link #beat} continuously. Any thread may call {@link #refuses}.
  */
 public final class PauseGuard {
     private final ConsensusMetrics metrics;
@@ -22,10 +23,11 @@ public final class PauseGuard {
     private volatile boolean resumed;
 
     /**
-     * What counts.
+     * The thresholds of the guard.
      *
-     * @param pause no beat for so long is a pause: more than a busy machine makes of a period of some milliseconds
-     * @param refuse so long after the end of a pause, until the sockets are read empty
+     * @param pause a longer gap between two ticks counts as a pause; must exceed the scheduling delays of a busy
+     *     machine
+     * @param refuse how long to refuse writes after a pause; must be enough to drain the socket buffers
      */
     public record Limits(Duration pause, Duration refuse) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(2), Duration.ofSeconds(1));
@@ -37,7 +39,7 @@ public final class PauseGuard {
         this.refuseNanos = limits.refuse.toNanos();
     }
 
-    /** Time goes on. The first beat starts the guard. */
+    /** Records that the process is running. The first call activates the guard. */
     public void beat(long nowNanos) {
         if (started && nowNanos - beatNanos > pauseNanos) {
             resumedNanos = nowNanos;
@@ -48,7 +50,7 @@ public final class PauseGuard {
         started = true;
     }
 
-    /** True if a request read now may be one that waited out a pause. */
+    /** Returns whether a request that is read now may have been buffered during a pause. */
     public boolean refuses(long nowNanos) {
         return started && (nowNanos - beatNanos > pauseNanos || (resumed && nowNanos - resumedNanos < refuseNanos));
     }

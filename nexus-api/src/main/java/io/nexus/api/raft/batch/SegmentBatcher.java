@@ -22,13 +22,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Collects the commands of one segment into batches on its owner. Batching is natural: an idle segment proposes at
- * once, a busy one takes what has gathered until the next wave ({@link BatchScheduler}). A second
- * batch leaves beside the first only if it is full: an entry costs the same whatever is in it.
+ * Collects the commands of one segment into batches on its leader; each batch becomes one log entry. An idle segment
+ * proposes a command immediately. A busy one proposes the commands that have accumulated when {@link BatchScheduler}
+ * admits it to the next round. A second batch joins one in flight only if it is full, because an entry has a high fixed
+ * cost.
  *
- * <p>Threads: {@link #offer} may be called by any; batches are formed on the proposer, by one thread at a time; answers
- * leave on the reply executor, never on the thread that Ratis answers on. Nothing blocks the caller. Bounds: the queue,
- * the batch, the batches under way, and the batches that Ratis never answered.
+ * <p>Any thread may call {@link #offer}, which never blocks. Batches are built on the proposer executor, by one thread
+ * at a time. Their results are delivered on the reply executor, never on a Ratis thread. {@link Limits} bounds the
+ * queue, the batch size, the batches in flight and the batches that Ratis has not responded to.
  */
 public final class SegmentBatcher {
     private final int segment;
@@ -42,22 +43,22 @@ public final class SegmentBatcher {
 
     private final CoalescingTask stepping;
     private final BatchScheduler waves;
-    /** Also the segment's name in the waves: always the same object. */
+    /** The scheduler identifies the segment by this callback, so it must always be the same object. */
     private final Runnable waking = this::wake;
-    /** The next wave wakes us: until then more commands change nothing, unless they fill a batch. */
+    /** True while the batcher waits for the next round. New commands then wake it only if they fill a batch. */
     private volatile boolean awaitsWave;
-    /** Batches that the log has not answered, those given up among them. */
+    /** The batches that the log has not responded to, including those that have timed out. */
     private final Set<Flight> flights = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger inFlight = new AtomicInteger();
-    /** Moving average of the time from proposal to answer; 0: not known yet. */
+    /** Moving average of the time from proposal to response; 0 before the first response. */
     private volatile long batchNanos;
 
-    /** Somebody called since the last command of our own: he or another will call again soon. */
+    /** Whether the most recently offered command came from a client, which suggests that another will follow soon. */
     private volatile boolean called;
 
     private volatile boolean closed;
-    /** Of the proposer thread: the stamps of one leader never go back. */
+    /** Keeps the timestamps of this batcher's entries from decreasing. Used only on the proposer executor. */
     private long lastStampMillis;
 
     SegmentBatcher(
@@ -84,14 +85,17 @@ public final class SegmentBatcher {
     }
 
     /**
-     * @param queueMax commands that wait
-     * @param batchCommandsMax commands in one log entry
-     * @param batchBytesMax encoded bytes of the commands in one log entry, unless one command alone is larger
-     * @param inFlightMax batches under way
-     * @param unansweredMax batches without an answer, given up or not: beyond them the group counts as not ready
-     * @param answerTimeout after which the outcome of a batch is unknown
-     * @param besideMin commands that a batch must have to leave while another is under way
-     * @param gatherMax a batch waits so long at most for callers who were just answered
+     * The size and time limits of batching.
+     *
+     * @param queueMax the maximum number of queued commands
+     * @param batchCommandsMax the maximum number of commands in one log entry
+     * @param batchBytesMax the maximum encoded size of the commands in one log entry; a single command may exceed it
+     * @param inFlightMax the maximum number of batches in flight
+     * @param unansweredMax the number of batches without a response, including timed-out ones, at which the batcher
+     *     refuses commands as NOT_READY
+     * @param answerTimeout the time after which the outcome of a batch is reported as unknown
+     * @param besideMin the queue length at which a batch counts as full, and may be proposed while another is in flight
+     * @param gatherMax the longest time that a batch lingers for returning clients
      */
     public record Limits(
             int queueMax,
@@ -119,8 +123,11 @@ public final class SegmentBatcher {
     }
 
     /**
-     * Takes the attempt, which is answered once; any thread, never blocks. What has no caller goes along with the next
-     * command that has one, if there was one lately, or when somebody wakes this.
+     * Queues the attempt or refuses it. The attempt receives one result unless it is withdrawn. Thread-safe and
+     * non-blocking.
+     *
+     * <p>If clients were active recently, an internal command waits for the next client command or for {@link #wake},
+     * so that it needs no log entry of its own.
      */
     public void offer(CommandAttempt attempt) {
         Standing standing = closed ? Standing.CLOSED : log.standing();
@@ -140,11 +147,11 @@ public final class SegmentBatcher {
         }
         queue.add(attempt);
         if (ahead + 1 >= limits.besideMin || (leaves && inFlight.get() == 0 && !awaitsWave)) {
-            wake(); // else the answer does, or the next wave
+            wake(); // otherwise the next response or the next round wakes the batcher
         }
     }
 
-    /** Gives up the batches that the log has not answered in time; called periodically by any one thread. */
+    /** Reports an unknown outcome for each batch that has timed out. Called periodically by one thread. */
     void expire(long nowNanos) {
         for (Flight flight : flights) {
             if (nowNanos - flight.proposedNanos > limits.answerTimeout.toNanos()) {
@@ -153,12 +160,12 @@ public final class SegmentBatcher {
         }
     }
 
-    /** Looks at the queue again: to be called when the group's standing changed. */
+    /** Schedules another pass over the queue. Must be called when the replica's leader status changes. */
     void wake() {
         stepping.wake();
     }
 
-    /** Refuses what waits and what comes; batches under way are still answered. */
+    /** Refuses all queued and future commands. Batches in flight still deliver their results. */
     void close() {
         closed = true;
         wake();
@@ -178,7 +185,7 @@ public final class SegmentBatcher {
             if (standing != Standing.READY) {
                 refuseQueue(SubmitRefusal.of(standing.failure(), log.leader()));
             } else if (isBusy()) {
-                return; // the answer wakes us
+                return; // the next response wakes the batcher
             } else if (flights.size() >= limits.unansweredMax) {
                 refuseQueue(SubmitRefusal.of(SubmitFailure.NOT_READY));
             } else {
@@ -251,7 +258,7 @@ public final class SegmentBatcher {
         log.propose(new Batch(lastStampMillis, envelopes), flight);
     }
 
-    /** The end of a batch for its commands: from the log or, if that comes first, from the timer. */
+    /** Fails the commands of a batch after a refusal by the log or a timeout, whichever comes first. */
     private void settle(Flight flight, SubmitRefusal refusal) {
         if (!flight.settled.compareAndSet(false, true)) {
             return;
@@ -265,7 +272,7 @@ public final class SegmentBatcher {
 
     private void settle(Flight flight, BatchMessage.Result result) {
         if (!flight.settled.compareAndSet(false, true)) {
-            return; // given up: the same command ids are under way again
+            return; // the batch timed out, and its commands are being retried with the same ids
         }
         long now = System.nanoTime();
         long nanos = now - flight.proposedNanos;
@@ -273,7 +280,7 @@ public final class SegmentBatcher {
         inFlight.decrementAndGet();
         waves.answered(flight.wave, flight.callers());
         if (queue.hasCallers()) {
-            wake(); // else whoever calls next does: he sees that no batch is under way
+            wake(); // otherwise the next offer finds no batch in flight and wakes the batcher
         }
         metrics.batch(flight.attempts.size(), "applied");
         metrics.batchTime(nanos);
@@ -305,7 +312,7 @@ public final class SegmentBatcher {
         return (ahead / limits.batchCommandsMax + 1) * batchNanos;
     }
 
-    /** A command that cannot be proposed before its deadline would only lengthen the queue. */
+    /** Returns whether the command would miss its deadline in the queue, where it would only delay others. */
     private boolean tooLate(CommandAttempt attempt, int ahead, long waitNanos) {
         return ahead >= limits.batchCommandsMax && waitNanos > attempt.deadlineNanos() - System.nanoTime();
     }
@@ -314,7 +321,7 @@ public final class SegmentBatcher {
         return Math.min(5_000, Math.max(50, waitNanos / 1_000_000));
     }
 
-    /** A batch under way. */
+    /** A batch that was proposed to the log. */
     private final class Flight implements RaftGroupLog.AnswerSink {
         private final List<CommandAttempt> attempts;
         private final long proposedNanos = System.nanoTime();

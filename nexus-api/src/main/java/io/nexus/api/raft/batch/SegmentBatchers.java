@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The batchers of the groups that run on this node, and the threads they share: two proposers, so that one group whose
- * lock is held does not stop the others, and two for the answers. Both queues are bounded by the number of groups: each
- * has one task and one timer at the proposer at most.
+ * Owns the batchers of this node's Raft groups and the threads that they share. There are two proposer threads, so that
+ * a Raft group whose lock is held does not stall the others, and two threads that deliver results. The number of Raft
+ * groups bounds both task queues: each group has at most one task and one timer on the proposer. Thread-safe.
  */
 public final class SegmentBatchers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentBatchers.class);
     private static final int THREADS = 2;
-    /** Each group has at most one task at the proposer, and a handful at the replies. */
+    /** The capacity of the reply queue. Each Raft group needs only a few places in it. */
     private static final int TASKS_MAX = 4_096;
 
     private final TimestampSource stamps;
@@ -62,7 +62,7 @@ public final class SegmentBatchers implements AutoCloseable {
         }
     }
 
-    /** Null while the group does not run here. */
+    /** Returns the segment's batcher, or null if its Raft group is not running on this node. */
     public @Nullable SegmentBatcher get(int segment) {
         return batchers.get(segment);
     }
@@ -71,7 +71,7 @@ public final class SegmentBatchers implements AutoCloseable {
         return batchers.values();
     }
 
-    /** The group's standing changed: its queue may have to be refused. Any thread, never blocks. */
+    /** Wakes the segment's batcher after a change of leader status, so that it can refuse its queue. Never blocks. */
     public void wake(int segment) {
         SegmentBatcher batcher = batchers.get(segment);
         if (batcher != null) {
@@ -79,23 +79,27 @@ public final class SegmentBatchers implements AutoCloseable {
         }
     }
 
-    /** Commands that somebody waited for, since the start. */
+    /** Returns the number of client commands that have arrived since the start. */
     long calls() {
         return waves.came();
     }
 
-    /** Of processor time, as {@link CpuPressureMonitor} says. */
+    /** Returns the CPU pressure, from 0 to 1; see {@link CpuPressureMonitor}. */
     double shortage() {
         return cores.shortage();
     }
 
+    /** Times out batches and slow rounds, and samples the CPU load. Called periodically by one thread. */
     public void expire(long nowNanos) {
         batchers.values().forEach(batcher -> batcher.expire(nowNanos));
         waves.look(nowNanos);
         cores.look(nowNanos);
     }
 
-    /** To be called when Ratis is closed: everything under way has been answered then. */
+    /**
+     * Refuses the queued commands and stops the threads. Call it after Ratis has closed, when every batch has its
+     * result.
+     */
     @Override
     public void close() {
         batchers.values().forEach(SegmentBatcher::close);
@@ -103,7 +107,7 @@ public final class SegmentBatchers implements AutoCloseable {
         replies.shutdown();
         try {
             if (!proposer.awaitTermination(2, TimeUnit.SECONDS) || !replies.awaitTermination(2, TimeUnit.SECONDS)) {
-                LOG.atWarn().log("answers were still under way at the end");
+                LOG.atWarn().log("Batch results were still being delivered at shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -114,7 +118,7 @@ public final class SegmentBatchers implements AutoCloseable {
         try {
             var unused = proposer.schedule(task, afterNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException shutDown) {
-            task.run(); // finds out by itself that nothing is proposed any more
+            task.run(); // the task sees that the batchers are closed and proposes nothing
         }
     }
 }

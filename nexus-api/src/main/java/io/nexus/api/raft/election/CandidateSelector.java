@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which member of a group stands for election when its owner's process is gone. A pure function: from the same claims
- * every member comes to the same heir, so that they do not split the vote. It decides how soon there is a new owner,
- * never whether one is legitimate: that is Raft's.
+ * Chooses the replica that starts an election after the leader's process has died. The choice is a pure function of the
+ * replicas' claims, so all of them choose the same candidate and the vote is not split. It affects only how soon a
+ * leader is elected; Raft still decides whether the candidate wins.
  */
 final class CandidateSelector {
     private static final Comparator<Claim> BEST_FIRST = Comparator.comparingLong(Claim::lastTerm)
@@ -20,23 +20,26 @@ final class CandidateSelector {
     private CandidateSelector() {}
 
     /**
-     * What a member says of itself; saying it means that the owner is gone for this member too.
+     * The log position and availability that a replica reports. By sending a claim, the replica also confirms that it
+     * considers the leader dead.
      *
-     * @param lastTerm of the last entry in its log
-     * @param willing false if it is drained or has not got the segment's rows: it leads only if nobody else can
+     * @param lastTerm the term of the last entry in its log
+     * @param willing false if the node is drained or lacks the segment's rows; it is then chosen only if no other
+     *     replica could win
      */
     record Claim(long lastTerm, long lastIndex, boolean willing) {}
 
     /**
-     * The one who stands; nobody until all that are left have said that the owner is gone: a member that still hears it
-     * keeps it. Whose log is shorter than another's would not be elected.
+     * Returns the candidate: the replica with the most up-to-date log, since Raft would elect no other. Ties go to a
+     * willing replica, then to the preferred one. The result is empty until every survivor has sent a claim, so one
+     * replica that still reaches the leader prevents the election.
      *
-     * @param left the members without the former owner
-     * @param preference node ids, preferred owner first
+     * @param left the voting replicas other than the former leader
+     * @param preference node ids, with the preferred leader first
      */
     static Optional<String> heir(Collection<String> left, Map<String, Claim> claims, List<String> preference) {
         if (left.size() < 2 || !claims.keySet().containsAll(left)) {
-            return Optional.empty(); // one of two has no majority
+            return Optional.empty(); // a single survivor is not a quorum
         }
         Comparator<Map.Entry<String, Claim>> order = Map.Entry.comparingByValue(BEST_FIRST);
         return claims.entrySet().stream()

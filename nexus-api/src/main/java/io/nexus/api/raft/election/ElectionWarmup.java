@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the members of a group speak to each other before one of them needs votes. A follower never calls the others, so
- * its first election would begin with opening connections and loading what an election takes: half a second on a busy
- * machine in which the segment gives nothing. Here it asks each of them now and then whether it would vote (Raft's
- * pre-vote, which changes nothing), and is refused as long as there is an owner.
+ * Opens the connections between the replicas of a Raft group before an election needs them. Followers never call each
+ * other, so a first election would start by connecting and by loading the election code. On a busy machine that adds
+ * half a second to the outage. Each follower therefore sends its peers an occasional pre-vote request, which changes no
+ * state and is rejected while there is a leader.
  *
- * <p>Called by one thread at a time. Blocks for Ratis' request timeout for each member that does not answer.
+ * <p>Called by one thread at a time. Blocks for the Ratis request timeout for each peer that does not respond.
  */
 public final class ElectionWarmup {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionWarmup.class);
-    /** gRPC closes a connection after thirty minutes without a call. */
+    /** Shorter than the thirty minutes after which gRPC closes an idle connection. */
     private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final long AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -40,9 +40,10 @@ public final class ElectionWarmup {
     }
 
     /**
-     * Asks whoever was not asked lately, in whichever group they share with this node.
+     * Sends a pre-vote request to each peer that was not contacted recently, in any Raft group in which this node is a
+     * follower.
      *
-     * @return how many answered
+     * @return the number of peers that responded
      */
     public int round() {
         int answered = 0;
@@ -69,7 +70,7 @@ public final class ElectionWarmup {
             return true;
         } catch (IOException | RuntimeException e) {
             notBefore.put(peer, now + AFTER_FAILURE_NANOS);
-            LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("could not ask a member whether it would vote");
+            LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("Failed to send a warm-up pre-vote request");
             return false;
         }
     }

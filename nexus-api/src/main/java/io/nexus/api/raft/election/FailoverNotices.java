@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Who said lately that a node is gone, and what he claimed. Words older than two seconds are forgotten: by then Ratis' own
- * timeouts end, and a new process may run there soon. Confined to one thread.
+ * Stores recent notices that a leader's process has died, by dead node and sender. A notice expires after two seconds:
+ * by then the Ratis election timeout has fired, and the dead node may soon restart. Confined to one thread.
  */
 final class FailoverNotices {
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -30,7 +30,7 @@ final class FailoverNotices {
         return known != null && nowNanos - known.nanos <= VALID_NANOS;
     }
 
-    /** What was claimed of one segment that the node led, by member. */
+    /** Returns the unexpired claims for one segment that the dead node led, by sender. */
     Map<String, Claim> claims(String gone, int segment, long nowNanos) {
         Map<String, Claim> claims = new HashMap<>();
         heard.forEach((key, value) -> {

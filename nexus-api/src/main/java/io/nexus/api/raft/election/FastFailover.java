@@ -33,26 +33,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a new owner elected at once when the process of the old one is gone, instead of after the second or two that Ratis
- * waits for a leader that is only silent.
+ * Starts an election as soon as the leader's process has died, instead of after the Ratis election timeout of one to
+ * two seconds.
  *
- * <p>Gone is who closed the connection by which he sent entries, and refuses new ones at his Raft port. Each member that
- * sees it tells the others; when all that are left have said so, the heir stands for election ({@link CandidateSelector}). Ratis
- * refuses that once a later term was heard of, so each term has one such election at most, of one round ({@link
- * ForcedElectionLimiter}), and its votes are counted as ever: a wrong alarm could cost a change of leadership, not an answer. Whatever
- * does not fit (a cut, a frozen process, a member that says nothing, an heir that dies too) is left to Ratis' timeouts.
+ * <p>A follower considers the leader dead if the leader's Raft connection has closed and its Raft port refuses new
+ * ones. The follower then notifies the other replicas. When all survivors have sent a notice, the one that
+ * {@link CandidateSelector} chooses starts an election.
  *
- * <p>Threads: {@link #ended} and the service may be called by any; all else runs on one thread, which may block on a
- * connection attempt. Standing waits for the disk, so several groups do it at once on threads of their own.
+ * <p>Ratis refuses this request once it has seen a later term, so each term has at most one such election, and
+ * {@link ForcedElectionLimiter} limits it to one round. Votes are counted as usual, so a false alarm can cause a leader
+ * change but never a wrong result. All other failures (a partition, a frozen process, a silent survivor, a candidate
+ * that also dies) are left to the Ratis timeouts.
+ *
+ * <p>Any thread may call {@link #ended} and the gRPC service. All other work runs on one thread, which may block on a
+ * connection attempt. Starting an election waits for the disk, so a separate pool starts several in parallel.
  */
 public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
     private static final long TELL_MILLIS = 1_000;
-    /** A process that ends in order closes its port a little later than its connections. */
+    /** The port is probed repeatedly, because an orderly shutdown closes it slightly later than the connections. */
     private static final int LOOKS = 10;
 
     private static final long LOOK_MILLIS = 50;
-    /** Until the last entries that came by the connection are in the log, whose end decides who stands. */
+    /** Lets the last entries from the closed connection reach the log, whose end determines the candidate. */
     private static final long ARRIVE_MILLIS = 20;
 
     private static final int STANDING_MAX = 8;
@@ -64,7 +67,7 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
     private final Predicate<String> mayLead;
     private final ConsensusMetrics metrics;
     private final FailoverNotices notices = new FailoverNotices();
-    /** Segment to the last term whose owner this member wanted to succeed. */
+    /** For each segment, the last term in which this replica tried to replace the leader. */
     private final Map<Integer, Long> claimed = new HashMap<>();
 
     private final ScheduledThreadPoolExecutor thread =
@@ -73,8 +76,10 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
             Threads.daemons("raft-candidate").fixedPool(STANDING_MAX, new LinkedBlockingQueue<>());
 
     /**
-     * @param preference a segment's seats, preferred owner first
-     * @param mayLead false for a node that is drained
+     * Creates the service.
+     *
+     * @param preference returns the nodes assigned to a segment, with the preferred leader first
+     * @param mayLead returns false for a drained node
      */
     public FastFailover(
             RatisGroups groups,
@@ -93,7 +98,7 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
         standing.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /** A connection ended by which the node spoke to this one as a member of its groups. */
+    /** Handles the close of an inbound Raft connection from the given node. */
     public void ended(String nodeId) {
         after(0, () -> look(nodeId, LOOKS));
     }
@@ -116,7 +121,7 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
         standing.shutdown();
     }
 
-    /* --------------- on the thread --------------- */
+    /* --------------- on the failover thread --------------- */
 
     private void look(String nodeId, int looks) {
         List<HostedGroup> led = ledBy(nodeId);
@@ -195,14 +200,14 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
         try {
             stands = group.stand(gone);
         } catch (IOException e) {
-            LOG.atInfo().addKeyValue("segment", group.segment()).setCause(e).log("could not stand for election");
+            LOG.atInfo().addKeyValue("segment", group.segment()).setCause(e).log("Failed to start an election");
         }
         metrics.succession(stands ? "stood" : "refused");
         LOG.atInfo()
                 .addKeyValue("segment", group.segment())
                 .addKeyValue("gone", gone)
                 .addKeyValue("stands", stands)
-                .log("the owner's process is gone, standing for election");
+                .log("The leader's process has died; starting an election");
     }
 
     private List<HostedGroup> ledBy(String nodeId) {
@@ -215,7 +220,7 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
         try {
             var unused = thread.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
-            LOG.atDebug().log("closed");
+            LOG.atDebug().log("Dropped a failover task after shutdown");
         }
     }
 
@@ -223,11 +228,13 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("succession failed, the timeouts of Ratis remain");
+            LOG.atError().setCause(e).log("Fast failover failed; falling back to the election timeout");
         }
     }
 
-    /** Who was not told says nothing either, and the election waits for Ratis. */
+    /**
+     * Logs a notice that could not be delivered. The survivors then cannot agree, and wait for the election timeout.
+     */
     private record Told(String nodeId) implements StreamObserver<OwnerGoneReply> {
         @Override
         public void onNext(OwnerGoneReply reply) {}
@@ -240,7 +247,7 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
             LOG.atInfo()
                     .addKeyValue("peer", nodeId)
                     .addKeyValue("why", failure.getMessage())
-                    .log("could not tell that an owner is gone");
+                    .log("Failed to notify a peer that the leader has died");
         }
     }
 }

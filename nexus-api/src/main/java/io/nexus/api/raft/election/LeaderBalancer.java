@@ -22,17 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who leads what, as far as it can be chosen: gives all leaderships away before this node stops, and otherwise hands a
- * group to its preferred owner, gently, when everybody has been well for a while. {@link #round} is called by one
- * thread at a time, {@link #handOver} by any.
+ * Transfers leadership away from this node. While the cluster is stable, it moves one Raft group at a time to its
+ * preferred leader. It also gives up leadership when this node is drained, is still installing a segment, or shuts
+ * down.
+ *
+ * <p>One thread at a time calls {@link #round}. Any thread may call {@link #handOver}.
  */
 public final class LeaderBalancer {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
-    /** Twice the time from one of Ratis' heartbeats to the next. */
+    /** A follower counts as responsive for two Ratis heartbeat intervals after its last response. */
     private static final Duration FOLLOWS = Duration.ofSeconds(1);
 
     private static final long USELESS_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** In each second: elections one beside the other make each other late. */
+    /** Limits the transfers of a drained node in each round, because parallel elections delay each other. */
     private static final int DRAINED_AT_ONCE = 3;
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -52,10 +54,12 @@ public final class LeaderBalancer {
     private volatile boolean stopping;
 
     /**
-     * @param every at most one transfer by this node
-     * @param calm no node may have appeared for so long: it and those that serve it have enough to do
-     * @param afterFailure until the same group is tried again
-     * @param lagMax entries that the new leader may be behind
+     * The rate limits of balancing.
+     *
+     * @param every the minimum interval between two balancing transfers by this node
+     * @param calm how long to wait after a node has come up, because it and the nodes that feed it are busy catching up
+     * @param afterFailure the minimum interval between two attempts for the same Raft group
+     * @param lagMax the number of entries by which a follower may lag without preventing the transfer
      */
     public record Limits(Duration every, Duration calm, Duration afterFailure, long lagMax) {
         public static final Limits DEFAULT =
@@ -77,7 +81,7 @@ public final class LeaderBalancer {
         this.metrics = metrics;
     }
 
-    /** Called about every second: hands at most one group to its preferred owner. */
+    /** Gives up leadership where necessary, and balances at most one Raft group. Called about once a second. */
     public void round(long nowNanos) {
         observe(nowNanos);
         if (!stopping) {
@@ -96,7 +100,7 @@ public final class LeaderBalancer {
                 LOG.atInfo()
                         .addKeyValue("segment", group.segment())
                         .addKeyValue("to", preferred)
-                        .log("handing leadership to the preferred owner");
+                        .log("Transferring leadership to the preferred leader");
                 var unused = transfer(group.segment(), preferred);
                 return;
             }
@@ -104,8 +108,8 @@ public final class LeaderBalancer {
     }
 
     /**
-     * A member may be elected while it still pulls the rows from elsewhere, because its log is as long as the others':
-     * until it has them nobody serves the segment.
+     * Gives up leadership while this replica is still fetching the segment's rows. Such a replica can win an election
+     * because its log is up to date, but it cannot serve the segment.
      */
     private void giveAwayIfUseless(HostedGroup group, long nowNanos) {
         if (!group.leads() || !group.machine().installing()) {
@@ -115,11 +119,14 @@ public final class LeaderBalancer {
         long since = uselessSince.computeIfAbsent(group.segment(), segment -> nowNanos);
         if (nowNanos - since > USELESS_NANOS && heir(group) != null) {
             uselessSince.put(group.segment(), nowNanos + RETRY_NANOS);
-            giveAway(group, "giving leadership away until the segment is here");
+            giveAway(group, "Transferring leadership because this replica is still installing the segment");
         }
     }
 
-    /** A node that is being drained leads nothing, also if it was just elected. A few at a time: nobody is in a hurry. */
+    /**
+     * Gives up leadership, a few Raft groups at a time, if this node is drained. That includes groups that have just
+     * elected it.
+     */
     private void giveAwayIfDraining(long nowNanos) {
         if (mayLead.test(groups.nodeId())) {
             drainedAgain.clear();
@@ -132,7 +139,7 @@ public final class LeaderBalancer {
                 .limit(DRAINED_AT_ONCE)
                 .forEach(group -> {
                     drainedAgain.put(group.segment(), nowNanos + RETRY_NANOS);
-                    giveAway(group, "giving leadership away, this node is drained");
+                    giveAway(group, "Transferring leadership because this node is drained");
                 });
     }
 
@@ -147,7 +154,7 @@ public final class LeaderBalancer {
         }
     }
 
-    /** Gives away every group that this node leads, all at once. Blocks until done, at most as long as given. */
+    /** Transfers all of this node's leaderships in parallel, before a shutdown. Blocks until done or timed out. */
     public void handOver(Duration atMost) {
         stopping = true;
         List<CompletableFuture<Void>> transfers = new ArrayList<>();
@@ -161,7 +168,7 @@ public final class LeaderBalancer {
         try {
             all.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException someFailed) {
-            // the others elect a leader when this node is gone
+            // The remaining replicas elect a leader after this node has stopped.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -170,7 +177,7 @@ public final class LeaderBalancer {
                 .addKeyValue(
                         "done",
                         transfers.stream().filter(LeaderBalancer::isDone).count())
-                .log("leadership handed over");
+                .log("Finished the leadership transfers for shutdown");
     }
 
     private static boolean isDone(CompletableFuture<Void> transfer) {
@@ -185,7 +192,7 @@ public final class LeaderBalancer {
                         .addKeyValue("segment", segment)
                         .addKeyValue("to", nodeId)
                         .addKeyValue("why", failure.getMessage())
-                        .log("leadership stays");
+                        .log("Leadership transfer failed");
             }
         });
     }
@@ -201,8 +208,9 @@ public final class LeaderBalancer {
     }
 
     /**
-     * Of those that are alive, one that follows: after a cut a node answers heartbeats seconds before Ratis reaches it, and
-     * while it is waited for the group takes no writes. Where nobody follows, one that is alive.
+     * Returns the replica to transfer leadership to, or null if no live node may lead. Followers that respond to Ratis
+     * come first: after a partition a node answers cluster heartbeats seconds before Ratis reaches it, and the Raft
+     * group accepts no writes while a transfer waits for it.
      */
     private @Nullable String heir(HostedGroup group) {
         List<String> alive = members(group).stream()
@@ -237,7 +245,10 @@ public final class LeaderBalancer {
         }
     }
 
-    /** All nodes see a newcomer at about the same time: each has a turn of its own after it, or all would hand over at once. */
+    /**
+     * Returns whether the quiet period has passed since the last node came up. All nodes see that event at about the
+     * same time, so each adds a different offset to keep them from transferring at once.
+     */
     private boolean isCalm(long nowNanos) {
         Map<String, Long> others = new HashMap<>(aliveSince);
         others.remove(groups.nodeId());

@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starting, changing and ending groups through Ratis' own requests inside this JVM. Requests run one after the other on
- * a thread of their own, because some block; what takes long (a new member catching up) only occupies a future.
+ * Creates, reconfigures and removes Raft groups by sending admin requests to the Ratis server in this JVM. Some
+ * requests block, so all of them start one at a time on a dedicated thread. A long operation, such as waiting for a new
+ * replica to catch up, does not occupy that thread. Thread-safe.
  */
 final class GroupAdmin implements AutoCloseable {
     static final long TRANSFER_MILLIS = 2_500;
@@ -43,7 +44,11 @@ final class GroupAdmin implements AutoCloseable {
     private final RatisRequestIds ids;
     private final ExecutorService thread = Threads.daemons("raft-group-changes").fixedPool(1);
 
-    /** @param groups the group of a segment that runs here, or else the one that should */
+    /**
+     * Creates the admin.
+     *
+     * @param groups returns the id of the segment's running Raft group, or else the id that a new one should have
+     */
     GroupAdmin(RaftServer server, RaftGroupDirectory directory, IntFunction<RaftGroupId> groups, RatisRequestIds ids) {
         this.server = server;
         this.directory = directory;
@@ -52,10 +57,11 @@ final class GroupAdmin implements AutoCloseable {
     }
 
     /**
-     * Done only when the members are on disk: the first entry of the log would hold them, but a member that ends before
-     * it has that entry would start without any, and wait for ever.
+     * Bootstraps a Raft group. The future completes only when the initial configuration is on disk. Ratis would store
+     * it with the first log entry, so a replica that crashed before that entry would restart without peers and wait
+     * forever.
      *
-     * @param closing called before the group is closed here, to be started anew
+     * @param closing called before a half-created replica is closed and started again
      */
     CompletableFuture<Void> found(int segment, List<NodeEntry> members, Runnable closing) {
         RaftGroup group = RaftGroup.valueOf(
@@ -64,8 +70,8 @@ final class GroupAdmin implements AutoCloseable {
             boolean runs = runs(group.getGroupId());
             boolean hasMembers = runs && hasMembers(group.getGroupId());
             if (runs && !hasMembers) {
-                // The last run ended between making the directory and keeping the members. What the directory does
-                // hold, term and vote, must survive: only the division is renewed.
+                // The node crashed after creating the directory and before saving the configuration. The term and vote
+                // in that directory must survive, so only the division is recreated.
                 closing.run();
                 expectSuccess(server.groupManagement(GroupManagementRequest.newRemove(
                         ids.client(), server.getId(), ids.next(), group.getGroupId(), false, false)));
@@ -81,6 +87,7 @@ final class GroupAdmin implements AutoCloseable {
         return !server.getDivision(group).getRaftConf().getCurrentPeers().isEmpty();
     }
 
+    /** Starts a replica with an empty configuration, unless the Raft group is already running. */
     CompletableFuture<Void> join(int segment) {
         return onThread(() -> {
             if (!runs(id(segment))) {
@@ -94,7 +101,11 @@ final class GroupAdmin implements AutoCloseable {
                 GroupManagementRequest.newAdd(ids.client(), server.getId(), ids.next(), group, format)));
     }
 
-    /** @param closing called before the group is closed here */
+    /**
+     * Removes this node's replica and deletes its directory.
+     *
+     * @param closing called before the replica is closed
+     */
     CompletableFuture<Void> remove(int segment, Runnable closing) {
         return onThread(() -> {
             RaftGroupId removed = id(segment);
@@ -118,15 +129,18 @@ final class GroupAdmin implements AutoCloseable {
     }
 
     /**
-     * A transfer that failed before it began leaves the leader "stepping down" for ever (Ratis 3.3.0 forgets to reset
-     * it), refusing every write: let it really step down.
+     * Makes the leader step down after a transfer that failed before it started. Ratis 3.3.0 does not reset the
+     * "stepping down" state in that case, so the leader would refuse writes forever.
      */
     private void releaseStuckTransfer(int segment, Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         if (!message.contains("NULL_") && !message.contains("COMPLETED_EXCEPTIONALLY")) {
             return;
         }
-        LOG.atWarn().addKeyValue("segment", segment).setCause(failure).log("transfer did not begin, stepping down");
+        LOG.atWarn()
+                .addKeyValue("segment", segment)
+                .setCause(failure)
+                .log("Leadership transfer failed to start; stepping down");
         var unused = ask(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
                 ids.client(), server.getId(), id(segment), ids.next(), null, TRANSFER_MILLIS)));
     }
@@ -137,8 +151,9 @@ final class GroupAdmin implements AutoCloseable {
     }
 
     /**
-     * One step where Ratis allows it: more members must stay than come. With two members the new one is taken in first
-     * and the old one let go then. Compares and sets: an earlier attempt may have been committed without an answer.
+     * Replaces a voting replica. Ratis allows a single step only if more replicas stay than join, so a group of two
+     * first adds the new replica and then removes the old one. Each step is a compare-and-set, because an earlier
+     * attempt may have committed without a response.
      */
     CompletableFuture<Void> replace(HostedGroup group, String oldNodeId, NodeEntry replacement) {
         List<RaftPeer> current = group.peers();
@@ -148,10 +163,12 @@ final class GroupAdmin implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         if (!hasOld) {
-            return refuse("node " + oldNodeId + " is not a member of segment " + group.segment());
+            return refuse(
+                    "node " + oldNodeId + " is not a voting replica of segment " + group.segment() + group.segment());
         }
         if (current.size() == 1) {
-            return refuse("segment " + group.segment() + " has only one member: there is nobody to take its log from");
+            return refuse("segment " + group.segment()
+                    + " has only one voting replica, so no other replica could supply its log");
         }
         if (oldNodeId.equals(server.getId().toString())) {
             return handOverFirst(group, oldNodeId, current);
@@ -170,7 +187,7 @@ final class GroupAdmin implements AutoCloseable {
         return set(group, current, both).thenCompose(added -> set(group, both, target));
     }
 
-    /** One more member. Ratis refuses more newcomers than members that stay, so they come one at a time. */
+    /** Adds one voting replica. Ratis refuses a change in which more replicas join than stay. */
     CompletableFuture<Void> add(HostedGroup group, NodeEntry node) {
         List<RaftPeer> current = group.peers();
         if (contains(current, node.nodeId())) {
@@ -181,14 +198,14 @@ final class GroupAdmin implements AutoCloseable {
         return set(group, current, target);
     }
 
-    /** One member less. A leader that removes itself closes its own group in the middle of things: never asked for. */
+    /** Removes one voting replica. Refuses to remove the leader, which would close its own replica in mid-operation. */
     CompletableFuture<Void> drop(HostedGroup group, String nodeId) {
         List<RaftPeer> current = group.peers();
         if (!contains(current, nodeId)) {
             return CompletableFuture.completedFuture(null);
         }
         if (nodeId.equals(server.getId().toString())) {
-            return refuse("this node leads segment " + group.segment() + ": leadership must be handed over first");
+            return refuse("this node leads segment " + group.segment() + " and must transfer leadership first");
         }
         List<RaftPeer> target = new ArrayList<>(current);
         target.removeIf(peer -> peer.getId().toString().equals(nodeId));
@@ -202,8 +219,8 @@ final class GroupAdmin implements AutoCloseable {
                 .findFirst()
                 .orElseThrow();
         return transfer(group.segment(), other, TRANSFER_MILLIS)
-                .thenCompose(
-                        done -> refuse("this node led segment " + group.segment() + " until now: ask node " + other));
+                .thenCompose(done -> refuse("this node has transferred the leadership of segment " + group.segment()
+                        + "; retry on node " + other + other));
     }
 
     private CompletableFuture<Void> set(HostedGroup group, List<RaftPeer> from, List<RaftPeer> to) {
@@ -216,7 +233,7 @@ final class GroupAdmin implements AutoCloseable {
                 .addKeyValue("segment", group.segment())
                 .addKeyValue("from", from)
                 .addKeyValue("to", to)
-                .log("changing members");
+                .log("Changing the Raft configuration");
         return ask(() -> server.setConfigurationAsync(new SetConfigurationRequest(
                         ids.client(), server.getId(), id(group.segment()), ids.next(), arguments)))
                 .orTimeout(MEMBERSHIP_SECONDS, TimeUnit.SECONDS);
@@ -227,7 +244,7 @@ final class GroupAdmin implements AutoCloseable {
         thread.shutdown();
     }
 
-    /** Work that blocks. */
+    /** Runs blocking work on the admin thread. */
     private CompletableFuture<Void> onThread(Work work) {
         return ask(() -> {
             work.run();
@@ -235,7 +252,7 @@ final class GroupAdmin implements AutoCloseable {
         });
     }
 
-    /** A request that only begins on our thread; Ratis answers later. */
+    /** Sends a request from the admin thread. The future completes when Ratis responds. */
     private CompletableFuture<Void> ask(Request request) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         try {
@@ -252,7 +269,11 @@ final class GroupAdmin implements AutoCloseable {
         return done;
     }
 
-    /** @param reply null if there was none to wait for */
+    /**
+     * Completes the future with the result of a request.
+     *
+     * @param reply null if the request failed or has no reply
+     */
     private static void settle(
             CompletableFuture<Void> done, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (failure != null) {

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes on what the groups' state machines tell, without blocking them: some calls come with a group's lock held. */
+/**
+ * Forwards the events of the state machines to the rest of the node. It must not block, because some events arrive
+ * while the Raft group's lock is held.
+ */
 public final class GroupEventDispatcher implements GroupHooks {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEventDispatcher.class);
 
@@ -20,9 +23,11 @@ public final class GroupEventDispatcher implements GroupHooks {
     private final FatalHandler fatal;
 
     /**
-     * @param steps hears of each step of each group, in order, on the group's updater thread
-     * @param standingChanged the group found or lost its leader
-     * @param stopped an invariant of the group does not hold
+     * Creates a dispatcher.
+     *
+     * @param steps receives each change set of a Raft group, in order, on the group's updater thread
+     * @param standingChanged receives the segment whose leader or leader status has changed
+     * @param stopped receives the segment whose replica stopped because an invariant was violated
      */
     public GroupEventDispatcher(
             StepListener steps,
@@ -45,13 +50,16 @@ public final class GroupEventDispatcher implements GroupHooks {
         LOG.atInfo()
                 .addKeyValue("segment", segment)
                 .addKeyValue("leader", leaderId)
-                .log("leader changed");
+                .log("Leader changed");
         standingChanged.accept(segment);
     }
 
     @Override
     public void leaderReady(int segment, long term) {
-        LOG.atInfo().addKeyValue("segment", segment).addKeyValue("term", term).log("this node owns the segment");
+        LOG.atInfo()
+                .addKeyValue("segment", segment)
+                .addKeyValue("term", term)
+                .log("This node is now the leader of the segment");
         standingChanged.accept(segment);
     }
 
@@ -62,7 +70,8 @@ public final class GroupEventDispatcher implements GroupHooks {
 
     @Override
     public void fatal(int segment, Throwable cause) {
-        fatal.fatal("The log or the store of segment " + segment + " failed: this node cannot go on.", cause);
+        fatal.fatal(
+                "The Raft log or the store of segment " + segment + " failed, so this node cannot continue.", cause);
     }
 
     @Override

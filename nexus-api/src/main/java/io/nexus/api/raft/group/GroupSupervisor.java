@@ -16,12 +16,13 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Looks every second whether what should run here does run: Ratis closes a group on an error, or its whole server after
- * a long pause, and then stays silent. Called by one thread at a time.
+ * Checks that the Ratis server and the Raft groups assigned to this node are running. Ratis closes a group after an
+ * error, or the whole server after a long pause, without any notification. Called once a second, by one thread at a
+ * time.
  */
 public final class GroupSupervisor {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSupervisor.class);
-    /** A founding or joining node makes its groups one after the other. */
+    /** How long an assigned group may be missing. A bootstrapping or joining node creates its groups one by one. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final RatisGroups groups;
@@ -45,8 +46,8 @@ public final class GroupSupervisor {
         }
         if (!groups.running()) {
             fatal.fatal(
-                    "Ratis shut its server down by itself, after a pause that was too long or a failure.",
-                    new IllegalStateException("raft server is not running"));
+                    "The Ratis server shut itself down after a long process pause or an internal failure.",
+                    new IllegalStateException("The Ratis server is not running"));
             return;
         }
         groups.hosted().forEach(this::checkRunning);
@@ -64,8 +65,8 @@ public final class GroupSupervisor {
                     .addKeyValue("state", state)
                     .log(
                             hasSeat
-                                    ? "group stopped on this node, the other members go on without it"
-                                    : "group ended on this node, whose seat went to another");
+                                    ? "Raft group stopped on this node; the other replicas continue without it"
+                                    : "Raft group closed on this node because its replica moved to another node");
         }
     }
 
@@ -79,7 +80,7 @@ public final class GroupSupervisor {
         } else if (nowNanos - missingSinceNanos > GRACE_NANOS
                 && !groups.missing().equals(now)) {
             groups.missing(Set.copyOf(now));
-            LOG.atError().addKeyValue("segments", now).log("groups should run on this node and do not");
+            LOG.atError().addKeyValue("segments", now).log("Raft groups assigned to this node are not running");
         }
     }
 

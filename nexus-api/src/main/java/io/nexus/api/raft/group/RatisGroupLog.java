@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits batches to a group inside this JVM, straight to its division: the server's own method would join on another
- * pool for each entry. A batch is called unknown whenever it may be in the log, whatever the error says.
+ * Proposes batches to a Raft group in this JVM. It calls the division directly, because the method of the Ratis server
+ * would wait on another thread pool for each entry. If a failed batch may be in the log, its outcome is reported as
+ * unknown, whatever the exception says.
  */
 public final class RatisGroupLog implements RaftGroupLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroupLog.class);
@@ -54,7 +55,7 @@ public final class RatisGroupLog implements RaftGroupLog {
         try {
             message = new BatchMessage(batch, BatchCodec.encode(batch));
         } catch (RuntimeException e) {
-            LOG.atError().addKeyValue("segment", group.segment()).setCause(e).log("batch cannot be encoded");
+            LOG.atError().addKeyValue("segment", group.segment()).setCause(e).log("Failed to encode a batch");
             sink.refused(SubmitRefusal.of(SubmitFailure.CLOSED));
             return;
         }
@@ -95,7 +96,7 @@ public final class RatisGroupLog implements RaftGroupLog {
         sink.refused(definite(reply != null ? reply.getException() : unwrapped(failure)));
     }
 
-    /** The batch certainly is not in the log. */
+    /** Maps the failure of a batch that is certainly not in the log. */
     private SubmitRefusal definite(@Nullable Throwable failure) {
         if (failure instanceof NotLeaderException notLeader) {
             String hint = notLeader.getSuggestedLeader() == null
@@ -113,7 +114,7 @@ public final class RatisGroupLog implements RaftGroupLog {
             LOG.atWarn()
                     .addKeyValue("segment", group.segment())
                     .setCause(failure)
-                    .log("the group refuses a batch");
+                    .log("The state machine refused a batch");
             return SubmitRefusal.of(SubmitFailure.NOT_READY);
         }
         return SubmitRefusal.of(SubmitFailure.CLOSED);

@@ -43,12 +43,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft groups that run on this node: owns Ratis' server, finds the groups of the last run on disk, starts, changes
- * and removes groups.
+ * Owns the Ratis server and the Raft groups that run on this node. It restarts the groups that it finds on disk, and
+ * creates, reconfigures and removes groups.
  *
- * <p>Threads: views may be asked by any thread and never block. Changes of groups run one after the other on a thread
- * of their own; their futures complete there, or on Ratis' threads. Failure: futures fail with what Ratis said; a
- * change may have happened all the same, and may be asked for again: each of them does nothing where it is done already.
+ * <p>Any thread may call the view methods, which never block. Changes run one at a time on a dedicated thread, and
+ * their futures complete on that thread or on a Ratis thread. A future that fails carries the exception from Ratis. The
+ * change may have taken effect anyway, so all changes are idempotent and can be retried.
  */
 public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroups.class);
@@ -74,9 +74,11 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private record Created(RaftGroupId id, Machine machine) {}
 
     /**
-     * @param opened hears of each group that starts to run here
-     * @param gone hears of each group that was removed from here, or does not work any more
-     * @param ended hears of each member whose connection to this one ended; must not block
+     * Creates the object; {@link #start} starts the server.
+     *
+     * @param opened receives each replica that starts on this node
+     * @param gone receives each replica that was removed or has stopped
+     * @param ended receives the node id of a peer whose inbound connection has closed; must not block
      */
     public RatisGroups(
             RaftSetup setup,
@@ -99,9 +101,9 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     }
 
     /**
-     * Starts the server and every group found on disk. Blocks until they run.
+     * Starts the server and every Raft group on disk, and blocks until they are running.
      *
-     * @throws IOException if the address is taken, or the directory holds something else
+     * @throws IOException if the address is in use, or if the directory contains anything but this cluster's groups
      */
     public void start() throws IOException {
         RaftProperties properties =
@@ -129,7 +131,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         LOG.atInfo()
                 .addKeyValue("address", setup.host() + ":" + setup.port())
                 .addKeyValue("groups", hosted.keySet())
-                .log("raft started");
+                .log("Raft server started");
     }
 
     /* --------------- views --------------- */
@@ -144,7 +146,10 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return group.state();
     }
 
-    /** What this node's member says, unless others told of a later term: one that was cut off believes in the past. */
+    /**
+     * Returns the leader known to the local replica, unless another node has reported a later term. A replica that was
+     * partitioned may still name an old leader.
+     */
     @Override
     public @Nullable String owner(int segment) {
         HostedGroup group = hosted.get(segment);
@@ -168,12 +173,12 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return hosted.values();
     }
 
-    /** The groups that run here and how they are, by segment. */
+    /** Returns the states of this node's replicas, ordered by segment. */
     public List<GroupState> list() {
         return hosted.values().stream().map(HostedGroup::state).toList();
     }
 
-    /** False once Ratis shut itself down, after a pause that was too long for instance. */
+    /** Returns false once Ratis has shut itself down, for example after a long process pause. */
     boolean running() {
         RaftServer current = server;
         return current != null && current.getLifeCycleState() == LifeCycle.State.RUNNING;
@@ -187,7 +192,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return setup.nodeId();
     }
 
-    /** The group's state machine says that it does not apply any more on this node. */
+    /** Records that the segment's state machine has stopped applying entries on this node. */
     public void stopped(int segment, String because) {
         stopped.put(segment, because);
         HostedGroup group = hosted.get(segment);
@@ -207,7 +212,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return directory.of(id(segment));
     }
 
-    /** Groups that should run here and do not. */
+    /** Returns the segments that are assigned to this node but whose Raft groups are not running. */
     Set<Integer> missing() {
         return missing;
     }
@@ -228,7 +233,10 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return changes().join(segment).thenRun(() -> open(id(segment)));
     }
 
-    /** Fails if the member is this node (leadership is handed over then, ask the new leader), or the only one. */
+    /**
+     * Fails if the replica to replace is the only one. It also fails if that replica is on this node; leadership is
+     * then transferred, and the caller must retry on the new leader.
+     */
     @Override
     public CompletableFuture<Void> replaceMember(int segment, String oldNodeId, NodeEntry replacement) {
         return onHosted(segment, group -> changes().replace(group, oldNodeId, replacement));
@@ -247,7 +255,8 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private CompletableFuture<Void> onHosted(int segment, Function<HostedGroup, CompletableFuture<Void>> change) {
         HostedGroup group = hosted.get(segment);
         return group == null
-                ? CompletableFuture.failedFuture(new IOException("segment " + segment + " is not hosted here"))
+                ? CompletableFuture.failedFuture(
+                        new IOException("this node has no voting replica of segment " + segment))
                 : change.apply(group);
     }
 
@@ -273,7 +282,10 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return ids;
     }
 
-    /** Waits until every group applied what is committed and closed its state machine. The store may be closed then. */
+    /**
+     * Blocks until every replica has applied its committed entries and closed its state machine. Only then may the
+     * store be closed.
+     */
     @Override
     public void close() throws IOException {
         closing = true;
@@ -290,7 +302,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         transport.close();
     }
 
-    /* --------------- inside --------------- */
+    /* --------------- internals --------------- */
 
     private StateMachine machine(RaftGroupId id) {
         int segment = GroupIds.segment(id);
@@ -300,12 +312,13 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return machine.ratis();
     }
 
+    /** Returns the index of the last log entry on disk, or -1 if the Raft group is not running on this node. */
     private long synced(RaftGroupId id) {
         HostedGroup group = hosted.get(GroupIds.segment(id));
         return group == null || group.incarnation() != GroupIds.incarnation(id) ? -1 : SyncedLog.end(group.division());
     }
 
-    /** The group is about to be closed on purpose. */
+    /** Unregisters a replica before a planned close. */
     private void forget(int segment) {
         HostedGroup removed = hosted.remove(segment);
         if (removed != null) {
@@ -332,14 +345,14 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
             if (because == null) {
                 opened.accept(group);
             } else {
-                group.stop(because); // before it was open
+                group.stop(because); // the state machine stopped before the replica was registered
             }
         } catch (IOException e) {
-            LOG.atError().addKeyValue("segment", segment).setCause(e).log("group did not start");
+            LOG.atError().addKeyValue("segment", segment).setCause(e).log("Raft group failed to start");
         }
     }
 
-    /** The group that runs here, or else the one that should. */
+    /** Returns the id of the segment's running Raft group, or else the id that a new one should have. */
     private RaftGroupId id(int segment) {
         Created running = created.get(segment);
         return running != null
@@ -350,7 +363,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private RaftServer server() {
         RaftServer current = server;
         if (current == null) {
-            throw new IllegalStateException("not started");
+            throw new IllegalStateException("The Raft server has not been started");
         }
         return current;
     }
@@ -358,7 +371,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private GroupAdmin changes() {
         GroupAdmin current = changes;
         if (current == null) {
-            throw new IllegalStateException("not started");
+            throw new IllegalStateException("The Raft server has not been started");
         }
         return current;
     }

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 
 /**
- * Names of this process' requests to Ratis: one client id for each start, and call ids that are never used twice, since
- * a repeated one would be answered from Ratis' retry cache. Thread-safe.
+ * Generates the ids of this process's requests to Ratis: one client id for each start, and unique call ids. Ratis would
+ * answer a repeated call id from its retry cache. Thread-safe.
  */
 final class RatisRequestIds {
     private final ClientId client = ClientId.randomId();

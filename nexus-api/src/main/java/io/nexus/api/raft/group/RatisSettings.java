@@ -8,93 +8,115 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
 /**
- * How Ratis is set up, one line and one reason for each key. Measured with up to thirteen groups for a node on two
- * cores; with the defaults the same groups elected no stable leaders and wrote a hundred times less.
+ * The Ratis configuration, with the reason for each value. The values were measured with up to thirteen Raft groups per
+ * node on two cores. With the Ratis defaults, the same groups had no stable leaders and a hundredth of the write
+ * throughput.
  */
 public final class RatisSettings {
     /**
-     * One of Ratis' keys.
+     * One Ratis property.
      *
-     * @param why what goes wrong without it
+     * @param why the reason for the value
      */
     public record Setting(String key, String value, String why) {}
 
     private static final List<Setting> ALL = List.of(
             // elections
-            set("raft.server.rpc.timeout.min", "1s", "heartbeats of all groups cost half a core at the default 150 ms"),
-            set("raft.server.rpc.timeout.max", "2s", "failover in 1 to 2.5 s, beyond the pauses of a busy machine"),
+            set("raft.server.rpc.timeout.min", "1s", "the default of 150 ms spends half a core on heartbeats"),
+            set(
+                    "raft.server.rpc.timeout.max",
+                    "2s",
+                    "fails over in 1 to 2.5 s and outlasts the pauses of a busy machine"),
             set("raft.server.rpc.first-election.timeout.min", "300ms", "a cold start need not wait for a dead leader"),
             set("raft.server.rpc.first-election.timeout.max", "1s", "as above"),
-            set("raft.server.rpc.request.timeout", "3s", "an append that was not answered is sent again"),
-            set("raft.server.leaderelection.leader.step-down.wait-time", "3s", "a paused leader steps down after it"),
+            set("raft.server.rpc.request.timeout", "3s", "an append without a response is sent again after this time"),
+            set(
+                    "raft.server.leaderelection.leader.step-down.wait-time",
+                    "3s",
+                    "a leader that was paused for longer steps down"),
             set(
                     "raft.server.sleep.deviation.threshold",
                     "1s",
-                    "followers that overslept by it skip the election check"),
-            set("raft.server.close.threshold", "120s", "a node stopped for a minute goes on; after longer it exits"),
+                    "a follower that was paused for longer skips one election check"),
             set(
-                    "raft.server.notification.no-leader.timeout",
-                    "15s",
-                    "the log says soon enough that a group is headless"),
+                    "raft.server.close.threshold",
+                    "120s",
+                    "a node survives a pause of a minute, and exits after a much longer one"),
+            set("raft.server.notification.no-leader.timeout", "15s", "logs a group without a leader promptly"),
             // log
-            set("raft.server.log.log-metadata.enabled", "false", "doubles entries and syncs at low load"),
+            set("raft.server.log.log-metadata.enabled", "false", "would double entries and syncs at low load"),
             set("raft.server.log.append-entries.compose.enabled", "false", "fewer thread hops on followers"),
             set(
                     "raft.server.log.write.buffer.size",
                     "1100KB",
-                    "direct memory of each group; 8 bytes over the limit below"),
-            set("raft.server.log.appender.buffer.byte-limit", "1MB", "largest entry; never to be lowered on old logs"),
+                    "direct memory per group; must exceed the entry limit below by 8 bytes"),
+            set(
+                    "raft.server.log.appender.buffer.byte-limit",
+                    "1MB",
+                    "the largest entry; must never be lowered for existing logs"),
             set(
                     "raft.server.log.appender.retry.policy",
                     "1ms,10, 500ms,100000000",
-                    "a member that comes back is spoken to within half a second"),
+                    "contacts a returning follower within half a second"),
             set("raft.server.log.appender.wait-time.min", "0ms", "no artificial gap between appends"),
-            set("raft.server.log.segment.size.max", "2MB", "heap of each group: it keeps the segment that it writes"),
+            set("raft.server.log.segment.size.max", "2MB", "bounds the heap per group, which holds the open log file"),
             set(
                     "raft.server.log.segment.cache.num.max",
                     "64",
-                    "by size alone: cleaning for each entry can meet a close"),
+                    "evict by size only: eviction on each entry can deadlock with a close"),
             set(
                     "raft.server.log.segment.cache.size.max",
                     "3MB",
-                    "heap of each group: then what all members have is let go"),
-            set("raft.server.log.preallocated.size", "1MB", "disk of each group"),
-            set("raft.server.log.queue.element-limit", "1024", "a full queue blocks with the group's lock held"),
+                    "bounds the heap per group; evicts entries that all replicas have"),
+            set("raft.server.log.preallocated.size", "1MB", "disk space per group"),
+            set("raft.server.log.queue.element-limit", "1024", "a full queue blocks while holding the group's lock"),
             set("raft.server.log.queue.byte-limit", "8MB", "as above"),
-            set("raft.server.write.element-limit", "256", "entries are batches; the batcher is the queue"),
+            set("raft.server.write.element-limit", "256", "entries are batches, and commands queue in the batcher"),
             set("raft.server.write.byte-limit", "16MB", "as above"),
-            set("raft.server.retrycache.expirytime", "10s", "every entry of the time is in memory on every member"),
-            set("raft.server.log.corruption.policy", "EXCEPTION", "a log that cannot be read is not guessed at"),
+            set("raft.server.retrycache.expirytime", "10s", "every replica keeps each entry of this period in memory"),
+            set(
+                    "raft.server.log.corruption.policy",
+                    "EXCEPTION",
+                    "an unreadable log must stop the start, not be truncated"),
             set("raft.server.log.unsafe-flush.enabled", "false", "would acknowledge before the data is on disk"),
-            set("raft.server.log.async-flush.enabled", "false", "loses the failure of a sync"),
+            set("raft.server.log.async-flush.enabled", "false", "would hide the failure of a sync"),
             // snapshots and purge
-            set("raft.server.snapshot.auto.trigger.enabled", "true", "without it there is no snapshot at stop either"),
+            set("raft.server.snapshot.auto.trigger.enabled", "true", "also enables the snapshot at shutdown"),
             set(
                     "raft.server.snapshot.auto.trigger.threshold",
                     "400000",
-                    "counts entries: ours are batches, see schedule"),
-            set("raft.server.snapshot.creation.gap", "1", "a snapshot that is asked for is taken"),
-            set("raft.server.snapshot.retention.file.num", "2", "one may be on its way to a follower"),
-            set("raft.server.log.purge.gap", "1", "each snapshot may purge: they are rare"),
-            set("raft.server.log.purge.upto.snapshot.index", "true", "a dead member must not fill the others' disks"),
-            set("raft.server.log.purge.preservation.log.num", "1000", "a member that restarts needs no installation"),
+                    "counts entries, which are batches; see SnapshotScheduler"),
+            set("raft.server.snapshot.creation.gap", "1", "a requested snapshot is always taken"),
+            set("raft.server.snapshot.retention.file.num", "2", "the older one may still be in transfer to a follower"),
+            set("raft.server.log.purge.gap", "1", "snapshots are rare, so each one may purge"),
+            set(
+                    "raft.server.log.purge.upto.snapshot.index",
+                    "true",
+                    "a dead replica must not fill the disks of the others"),
+            set("raft.server.log.purge.preservation.log.num", "1000", "a replica that restarts needs no snapshot"),
             set(
                     "raft.server.log.appender.install.snapshot.enabled",
                     "true",
-                    "notify mode can wedge; on all nodes alike"),
-            set("raft.server.log.appender.snapshot.chunk.size.max", "1MB", "written with the follower's lock held"),
+                    "notification mode can get stuck; must be the same on all nodes"),
+            set(
+                    "raft.server.log.appender.snapshot.chunk.size.max",
+                    "1MB",
+                    "a chunk is written while the follower's lock is held"),
             set(
                     "raft.grpc.server.install_snapshot.request.timeout",
                     "10s",
                     "a slow follower must not fail the transfer"),
             // membership
-            set("raft.server.staging.timeout", "30s", "a new member may need to install the segment first"),
+            set("raft.server.staging.timeout", "30s", "a new replica may have to install the segment first"),
             set("raft.server.staging.catchup.gap", "200", "entries are batches"),
             // transport
-            set("raft.grpc.server.leader.outstanding.appends.max", "128", "a full window sends empty appends instead"),
-            set("raft.grpc.message.size.max", "8MB", "at least the entry limit and 1 MB"),
-            set("raft.grpc.flow.control.window", "4MB", "of each connection"),
-            set("raft.grpc.server.boss-group.size", "1", "bounded event loops, not shared between the directions"),
+            set(
+                    "raft.grpc.server.leader.outstanding.appends.max",
+                    "128",
+                    "Ratis sends empty appends when the window is full"),
+            set("raft.grpc.message.size.max", "8MB", "at least the entry limit plus 1 MB"),
+            set("raft.grpc.flow.control.window", "4MB", "per connection"),
+            set("raft.grpc.server.boss-group.size", "1", "bounds the event loops; server and client do not share them"),
             set("raft.grpc.server.worker-group.size", Loops.SIZE, "as above"),
             set("raft.grpc.client.worker-group.size", Loops.SIZE, "as above"));
 
@@ -105,9 +127,11 @@ public final class RatisSettings {
     }
 
     /**
-     * @param directory holds one directory for each group and nothing else
-     * @param port where this node listens for the other members
-     * @param overrides key to value, for tests
+     * Builds the properties of a Ratis server.
+     *
+     * @param directory holds one subdirectory for each Raft group and nothing else
+     * @param port the port on which this node listens for other replicas
+     * @param overrides properties that replace the values above; for tests
      */
     public static RaftProperties properties(Path directory, String host, int port, Map<String, String> overrides) {
         RaftProperties properties = new RaftProperties();
@@ -124,7 +148,7 @@ public final class RatisSettings {
         return new Setting(key, value, why);
     }
 
-    /** Event loops by cores: one on two cores, two on four and more. */
+    /** The number of event loops: two with at least four cores, otherwise one. */
     private static final class Loops {
         static final String SIZE = Runtime.getRuntime().availableProcessors() >= 4 ? "2" : "1";
     }

@@ -11,8 +11,8 @@ import io.nexus.statemachine.ratis.BatchMessage;
 import java.util.List;
 
 /**
- * The groups of this node as the rebuilding of segments sees them: of which incarnation each is, how far its log goes,
- * and its first entry. Thread-safe, never blocks.
+ * The operations on this node's Raft groups that disaster recovery needs: it reads a group's incarnation and log
+ * position, and proposes the first entry of a new incarnation. Thread-safe, and never waits for a commit.
  */
 public final class RecoveryGroupAccess {
     private final RatisGroups groups;
@@ -21,32 +21,32 @@ public final class RecoveryGroupAccess {
         this.groups = groups;
     }
 
-    /** The incarnation of the segment's group that runs here; 0 if none does. */
+    /** Returns the incarnation of the segment's Raft group on this node; 0 if none is running. */
     public int incarnation(int segment) {
         HostedGroup group = groups.hosted(segment);
         return group == null ? 0 : group.incarnation();
     }
 
-    /** Index of the last entry in the log of the segment's group here, committed or not; -1 if there is none. */
+    /** Returns the index of the last entry in the local log, committed or not; -1 if there is none. */
     public long logEnd(int segment) {
         HostedGroup group = groups.hosted(segment);
         return group == null ? -1 : group.logEnd();
     }
 
-    /** True if this node leads the segment's group, ready to serve or not. */
+    /** Returns whether this node leads the segment's Raft group, even if it cannot serve yet. */
     public boolean leads(int segment) {
         HostedGroup group = groups.hosted(segment);
         return group != null && group.stoppedBecause() == null && group.leads();
     }
 
     /**
-     * Proposes the first entry of a group that goes on with a stream; only its leader can. The answer is not waited for:
-     * whoever asks sees it in the store's position, or asks again.
+     * Proposes the first entry of a new incarnation, if this node is the leader. It does not wait for the result: the
+     * caller watches the position of the store and retries.
      */
     public void begin(Incarnation incarnation) {
         HostedGroup group = groups.hosted(incarnation.segment());
         if (group != null && group.leads()) {
-            // The stamp 0 leaves the state's clock where the older incarnation left it.
+            // Timestamp 0 leaves the state machine's clock where the previous incarnation left it.
             Envelope first = new Envelope(incarnation.nonce(), new Command.BeginIncarnation(incarnation));
             new RatisGroupLog(group, groups.ids()).propose(new Batch(0, List.of(first)), new Unheard());
         }
@@ -55,12 +55,12 @@ public final class RecoveryGroupAccess {
     private static final class Unheard implements RaftGroupLog.AnswerSink {
         @Override
         public void applied(BatchMessage.Result result) {
-            // Seen in the store.
+            // The caller sees the result in the store.
         }
 
         @Override
         public void refused(SubmitRefusal refusal) {
-            // Asked again.
+            // The caller retries.
         }
     }
 }

@@ -18,13 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When the groups take snapshots, so that their logs can be purged. Ratis counts entries, and an entry of ours may be
- * one command or five hundred: this counts bytes and time as well. A snapshot is a flush of the node's one store, so
- * when one group is due all that have changed much go with it and share the flush, which comes first: a group applies
- * nothing while it takes a snapshot. Called by one thread at a time.
+ * Triggers snapshots so that Raft logs can be purged. Ratis counts only entries, but an entry holds between one and
+ * five hundred commands, so this class also considers log size and age.
+ *
+ * <p>A snapshot is a flush of the store that all Raft groups share. When one group is due, all groups with substantial
+ * changes therefore take a snapshot too. The store is flushed first, because a group applies nothing during its
+ * snapshot.
+ *
+ * <p>Called by one thread at a time.
  */
 public final class SnapshotScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
+
+    /** A Raft group that has made this much progress towards a threshold joins the snapshot of another group. */
+    private static final double MIN_PROGRESS_TO_JOIN = 0.25;
 
     private final RatisGroups groups;
     private final Limits limits;
@@ -32,10 +39,12 @@ public final class SnapshotScheduler {
     private final Map<Integer, Watch> watches = new HashMap<>();
 
     /**
-     * @param every how often the groups are looked at
-     * @param entriesMax since the last snapshot
-     * @param bytesMax of log written since the last snapshot
-     * @param ageMax of the oldest entry that is not in a snapshot
+     * The thresholds at which a snapshot is due.
+     *
+     * @param every the interval between checks
+     * @param entriesMax the number of entries since the last snapshot
+     * @param bytesMax the log bytes written since the last snapshot
+     * @param ageMax the age of the oldest entry that is not in a snapshot
      */
     public record Limits(Duration every, long entriesMax, long bytesMax, Duration ageMax) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(2), 2_000, 16 << 20, Duration.ofMinutes(10));
@@ -47,7 +56,7 @@ public final class SnapshotScheduler {
         this.metrics = metrics;
     }
 
-    /** One look at all groups. Reads directories and flushes the store; does not wait for the snapshots it asks for. */
+    /** Checks all Raft groups once. Reads directories and may flush the store, but does not wait for the snapshots. */
     public void round(long nowNanos) {
         List<HostedGroup> company = new ArrayList<>();
         boolean due = false;
@@ -65,7 +74,7 @@ public final class SnapshotScheduler {
             }
             double share = watch.share(entries, logBytes(group), nowNanos);
             due |= share >= 1;
-            if (share >= 0.25) {
+            if (share >= MIN_PROGRESS_TO_JOIN) {
                 company.add(group);
             }
         }
@@ -83,13 +92,13 @@ public final class SnapshotScheduler {
                 LOG.atWarn()
                         .addKeyValue("segment", group.segment())
                         .setCause(failure)
-                        .log("snapshot failed");
+                        .log("Snapshot failed");
             }
         });
         watch.clean(logBytes(group));
     }
 
-    /** Of all log files; what is preallocated counts, it is little. */
+    /** Returns the total size of the log files, including the small preallocated part. */
     private long logBytes(HostedGroup group) {
         Path directory = groups.directory(group.segment()).resolve("current");
         long bytes = 0;
@@ -111,7 +120,7 @@ public final class SnapshotScheduler {
         }
     }
 
-    /** What was seen of a group since its last snapshot. */
+    /** The growth of one Raft log since its last snapshot. */
     private final class Watch {
         private long bytesBefore = Long.MAX_VALUE;
         private long dirtySinceNanos;
@@ -127,13 +136,13 @@ public final class SnapshotScheduler {
             bytesBefore = bytes;
         }
 
-        /** How much of what a snapshot is due at has been reached. */
+        /** Returns the progress towards the nearest threshold; a snapshot is due at 1. */
         double share(long entries, long bytes, long nowNanos) {
             if (!dirty) {
                 dirty = true;
                 dirtySinceNanos = nowNanos;
             }
-            bytesBefore = Math.min(bytesBefore, bytes); // purged since
+            bytesBefore = Math.min(bytesBefore, bytes); // the log shrinks when it is purged
             double byEntries = (double) entries / limits.entriesMax;
             double byBytes = (double) (bytes - bytesBefore) / limits.bytesMax;
             double byAge = (double) (nowNanos - dirtySinceNanos) / limits.ageMax.toNanos();

@@ -11,15 +11,15 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 
-/** Reads the term of each group from Ratis' files ({@code current/raft-meta}), before Ratis runs. */
+/** Reads the term of each Raft group from its {@code current/raft-meta} file, before Ratis starts. */
 public final class PersistedTerms {
     private PersistedTerms() {}
 
     /**
-     * By segment, as others see it, of the newest incarnation; a group without a readable term is left out. Blocks on
-     * disk.
+     * Returns the term of each segment's newest incarnation, in the form that is reported to other nodes. Omits a Raft
+     * group whose term is unreadable. Blocks on disk.
      *
-     * @param root of the groups' directories; may be missing
+     * @param root the parent of the group directories; may be missing
      * @throws UncheckedIOException if the disk fails
      */
     public static Map<Integer, Long> read(Path root) {
@@ -36,20 +36,20 @@ public final class PersistedTerms {
             }
             return terms;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the terms in " + root, e);
+            throw new UncheckedIOException("Cannot read the Raft terms in " + root, e);
         }
     }
 
     private static void readInto(Map<Integer, Long> terms, String name, Path meta) throws IOException {
         RaftMeta vote = RaftMeta.read(meta);
         if (vote == null) {
-            return; // found when the groups start
+            return; // RaftGroupDirectory reports the damaged file at startup
         }
         try {
             RaftGroupId group = RaftGroupId.valueOf(UUID.fromString(name));
             terms.merge(GroupIds.segment(group), GroupIds.term(GroupIds.incarnation(group), vote.term()), Math::max);
         } catch (IllegalArgumentException notAGroup) {
-            return; // what does not belong here is found when the groups start
+            return; // RaftGroupDirectory reports the foreign directory at startup
         }
     }
 }

@@ -18,11 +18,14 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where the groups of one cluster keep their logs on this node: a directory for each, named by Ratis. */
+/** The directory that holds this node's Raft logs. Ratis keeps one subdirectory in it for each Raft group. */
 public record RaftGroupDirectory(Path root, UUID clusterId) {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroupDirectory.class);
     private static final String MEMBERS = "raft-meta.conf";
-    /** Stays when the first entries are taken back. Ratis' own sign for "none" is -1, which it does not read. */
+    /**
+     * The log index of the saved initial configuration. It is below every real index, so the configuration survives a
+     * truncation of the first entries. It is not -1, which Ratis treats as "no configuration".
+     */
     private static final long BEFORE_ALL = -2;
 
     /** Repairs the log in a group's directory before Ratis opens it. */
@@ -36,11 +39,11 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
     }
 
     /**
-     * Makes the directory ready for Ratis, which would start whatever lies here, or silently leave it out, and which
-     * cannot open a log that a crash left in mid-purge. Groups of incarnations that their streams left are deleted: they
-     * must not even vote any more.
+     * Validates and repairs the directory before Ratis starts. Ratis would start or silently skip whatever it finds
+     * there, and cannot open a log after a crash during a purge. Raft groups of superseded incarnations are deleted,
+     * because they must not even vote.
      *
-     * @param incarnations the newest one known of each segment
+     * @param incarnations returns the newest known incarnation of a segment
      */
     public void prepare(LogRepair repair, IntUnaryOperator incarnations) throws IOException {
         Files.createDirectories(root);
@@ -48,14 +51,14 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
             List<Path> groups = entries.toList();
             for (Path entry : groups) {
                 if (!isGroupOfCluster(entry.getFileName().toString())) {
-                    throw new IOException(entry + " is not a group of cluster " + clusterId
-                            + ": the data directory belongs to another cluster or was tampered with");
+                    throw new IOException(entry + " is not a Raft group of cluster " + clusterId
+                            + ". The data directory belongs to another cluster or was modified.");
                 }
             }
             for (Path entry : groups) {
                 RaftGroupId group = id(entry);
                 if (GroupIds.incarnation(group) < newest(GroupIds.segment(group), incarnations)) {
-                    LOG.atWarn().addKeyValue("group", entry).log("deleting the group of an incarnation that is over");
+                    LOG.atWarn().addKeyValue("group", entry).log("Deleting the Raft group of a superseded incarnation");
                     delete(entry);
                 } else {
                     requireVote(entry);
@@ -66,8 +69,8 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
     }
 
     /**
-     * Writes the founding members where Ratis looks for them when it starts. Does nothing if they are there, or if Ratis
-     * wrote those of its log.
+     * Writes the initial configuration where Ratis reads it at startup. Does nothing if the file exists, whether this
+     * method or Ratis wrote it.
      */
     public void keepMembers(RaftGroup group) throws IOException {
         Path file = RaftMeta.in(of(group.getGroupId())).resolveSibling(MEMBERS);
@@ -83,13 +86,13 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
         }
     }
 
-    /** A member that forgot its vote could give a second one in the same term: two owners at once. */
+    /** Fails if the term and vote are lost. The replica could otherwise vote twice in a term and elect two leaders. */
     private static void requireVote(Path group) throws IOException {
         Path file = RaftMeta.in(group);
         if (Files.exists(file) && RaftMeta.read(file) == null) {
-            throw new IOException("the term and vote of segment " + GroupIds.segment(id(group)) + " are lost (" + file
-                    + " is damaged or empty; a full disk or a broken one does that): this node must not vote again. Empty its"
-                    + " data directory and start it: the cluster takes it in anew");
+            throw new IOException("The term and vote of segment " + GroupIds.segment(id(group)) + " are lost: " + file
+                    + " is damaged or empty, which a full or failing disk can cause. This node must not vote"
+                    + " again. Empty its data directory and start it, and it will join the cluster as a new node.");
         }
     }
 

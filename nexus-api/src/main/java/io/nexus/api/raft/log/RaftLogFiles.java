@@ -105,7 +105,7 @@ public record RaftLogFiles(Path group) {
                 ByteString.copyFrom(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
     }
 
-    /** @param end -1 for the file that is still open */
+    /** One log file and its index range; {@code end} is -1 for the file that is still open. */
     private record LogFile(LogSegmentPath segment, long start, long end) {
         /** Ratis names the files {@code log_START-END} and {@code log_inprogress_START}. */
         static LogFile of(LogSegmentPath segment) {
@@ -121,7 +121,10 @@ public record RaftLogFiles(Path group) {
         }
     }
 
-    /** Empty files are left out before Ratis sees them, because it deletes an empty open file on sight. */
+    /**
+     * Lists the log files in order. Skips empty files first, because Ratis deletes an empty open file when it parses
+     * its name.
+     */
     private List<LogFile> files() throws IOException {
         return children(group.resolve(CURRENT)).stream()
                 .filter(path -> path.toFile().length() > 0)

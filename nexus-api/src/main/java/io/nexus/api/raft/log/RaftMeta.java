@@ -9,20 +9,20 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Ratis must never forget of a group: the term, and whom this node voted for in it.
+ * The persistent Raft state of a replica, as Ratis stores it in {@code raft-meta}: the current term and the vote.
  *
- * @param votedFor a node id, or what Ratis writes for nobody
+ * @param votedFor a node id, or the placeholder that Ratis writes if the replica has not voted
  */
 public record RaftMeta(long term, String votedFor) {
     private static final String TERM = "term";
     private static final String VOTED_FOR = "votedFor";
 
-    /** Where Ratis keeps it. */
+    /** Returns the path of the file in a Raft group's directory. */
     public static Path in(Path group) {
         return group.resolve("current").resolve("raft-meta");
     }
 
-    /** Null if the file has something else in it, or nothing. Blocks on disk. */
+    /** Reads the file, or returns null if it is empty or malformed. Blocks on disk. */
     public static @Nullable RaftMeta read(Path file) throws IOException {
         Properties properties = new Properties();
         try (Reader reader = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
@@ -35,7 +35,7 @@ public record RaftMeta(long term, String votedFor) {
         }
     }
 
-    /** As Ratis reads it, made as long as asked by blank lines. */
+    /** Encodes the state in the format of Ratis, padded with newlines to the given length. */
     public byte[] bytes(int length) {
         String text = TERM + '=' + term + '\n' + VOTED_FOR + '=' + votedFor + '\n';
         return (text + "\n".repeat(length - text.length())).getBytes(StandardCharsets.US_ASCII);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** What this package counts. Thread-safe. */
+/** Records the metrics of batching, routing, forwarding and Raft group maintenance. Thread-safe. */
 public final class ConsensusMetrics {
     static final String QUEUE = "nexus_consensus_queue_length";
     static final String IN_FLIGHT = "nexus_consensus_inflight";
@@ -40,7 +40,7 @@ public final class ConsensusMetrics {
     public static final String FORWARD_BREAKS = "nexus_forward_stream_breaks_total";
     static final String FORWARD_SERVED = "nexus_forward_served_total";
 
-    /** Name to help of all metrics of this package, Ratis' own among them. */
+    /** The help text of each Raft metric by name, including the metrics taken from Ratis. */
     public static final Map<String, String> HELP = help();
 
     private final Meters meters;
@@ -89,7 +89,7 @@ public final class ConsensusMetrics {
                                         Integer.toString(group.segment())))));
     }
 
-    /** @param result applied, refused or unknown */
+    /** Counts a completed batch. The result is {@code applied}, {@code refused} or {@code unknown}. */
     public void batch(int commands, String result) {
         counted(BATCHES, "result", result).inc();
         counted(COMMANDS, "result", result).inc(commands);
@@ -100,11 +100,11 @@ public final class ConsensusMetrics {
     }
 
     /**
-     * Where the time of a batch went; all by {@link System#nanoTime}.
+     * Records the latency of each stage of a batch. All times are {@link System#nanoTime} values.
      *
-     * @param first when its first command came
-     * @param proposed when it left for the log
-     * @param now its answer is here
+     * @param first when the first command of the batch arrived
+     * @param proposed when the batch was proposed
+     * @param now when its result arrived
      */
     public void stages(long first, long proposed, BatchMessage.Result result, long now) {
         queued.update(proposed - first, TimeUnit.NANOSECONDS);
@@ -129,7 +129,7 @@ public final class ConsensusMetrics {
         decided.inc();
     }
 
-    /** @param result the reason why a command was not decided */
+    /** Counts a client command that ended without an outcome. The result is the error reason. */
     public void notDecided(String result) {
         counted(ROUTED, "result", result).inc();
     }
@@ -138,7 +138,10 @@ public final class ConsensusMetrics {
         counted(TRANSFERS, "result", success ? "done" : "failed").inc();
     }
 
-    /** @param result stood, refused or alive */
+    /**
+     * Counts a lost leader connection. The result is {@code stood} (election started), {@code refused} or
+     * {@code alive}.
+     */
     public void succession(String result) {
         counted(SUCCESSIONS, "result", result).inc();
     }
@@ -147,7 +150,7 @@ public final class ConsensusMetrics {
         counted(SNAPSHOTS, "result", success ? "done" : "failed").inc();
     }
 
-    /** @param kind expire or tick */
+    /** Counts an internal command. The kind is {@code expire} or {@code tick}. */
     public void housekeeping(String kind) {
         counted(HOUSEKEEPING, "kind", kind).inc();
     }

@@ -14,7 +14,10 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 import org.jspecify.annotations.Nullable;
 
-/** One component of one group's member. Thread-safe. */
+/**
+ * The metric registry that Ratis uses for one component of one replica. It exports only the metrics listed in
+ * {@link RatisMetricNames}. Thread-safe.
+ */
 final class RatisMeterGroup implements RatisMetricRegistry {
     private static final Timekeeper UNTIMED = () -> () -> 0L;
     private static final int SERIES_MAX = 64;
@@ -26,7 +29,7 @@ final class RatisMeterGroup implements RatisMetricRegistry {
     private final Map<String, Timekeeper> timers = new ConcurrentHashMap<>();
     private final Map<String, List<Series>> series = new ConcurrentHashMap<>();
 
-    /** @param peer null if the value is not about one */
+    /** One metric value. The peer is null unless the metric is per peer. */
     record Sample(
             String name, @Nullable String segment, @Nullable String peer, double value) {}
 
@@ -34,7 +37,8 @@ final class RatisMeterGroup implements RatisMetricRegistry {
 
     RatisMeterGroup(MetricRegistryInfo info) {
         this.info = info;
-        // Ratis names the members <node>@group-<last twelve hex digits>, and the last four are the segment.
+        // Ratis names a replica <node>@group-<last twelve hex digits of the group id>. The last four digits are the
+        // segment.
         String prefix = info.getPrefix();
         int at = prefix.indexOf("@group-");
         this.nodeId = at < 0 ? prefix : prefix.substring(0, at);
@@ -124,7 +128,7 @@ final class RatisMeterGroup implements RatisMetricRegistry {
         try {
             return gauge.get() instanceof Number number ? number.doubleValue() * scale : Double.NaN;
         } catch (RuntimeException closing) {
-            return Double.NaN; // Ratis' gauges look into parts that may be closed already
+            return Double.NaN; // a Ratis gauge may read from a component that is already closed
         }
     }
 

@@ -14,19 +14,20 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis' metrics without its reservoirs, which cost a third of the time of a batch: counters and sums, read when
- * somebody asks. Found by Ratis through the service loader; one for the JVM. Thread-safe.
+ * Replaces the metrics implementation of Ratis, whose reservoirs cost a third of the time of a batch, with plain
+ * counters and sums that are read on demand. Ratis finds this class through the service loader and creates one instance
+ * for the JVM. Thread-safe.
  */
 public final class RatisMeters extends MetricRegistries {
-    /** More series than sixty-four groups with five members have. */
+    /** More registries than 64 Raft groups with five replicas need. */
     private static final int REGISTRIES_MAX = 1_024;
 
     private final Map<MetricRegistryInfo, RatisMeterGroup> groups = new ConcurrentHashMap<>();
 
-    /** For the service loader. */
+    /** Called by the service loader. */
     public RatisMeters() {}
 
-    /** All samples of a node's groups now; what cannot be read is left out. */
+    /** Returns the current samples of a node's Raft groups, omitting values that cannot be read. */
     static List<RatisMeterGroup.Sample> samples(String nodeId) {
         List<RatisMeterGroup.Sample> samples = new ArrayList<>();
         if (MetricRegistries.global() instanceof RatisMeters meters) {
@@ -50,7 +51,7 @@ public final class RatisMeters extends MetricRegistries {
         }
         RatisMeterGroup created = new RatisMeterGroup(info);
         if (groups.size() >= REGISTRIES_MAX) {
-            return created; // counted, but not shown
+            return created; // works, but is not exported
         }
         RatisMeterGroup raced = groups.putIfAbsent(info, created);
         return raced == null ? created : raced;
@@ -79,16 +80,16 @@ public final class RatisMeters extends MetricRegistries {
     @Override
     public void addReporterRegistration(
             Consumer<RatisMetricRegistry> reporterRegistration, Consumer<RatisMetricRegistry> stopReporter) {
-        // Nothing reports: samples are read on demand.
+        // There are no reporters: samples are read on demand.
     }
 
     @Override
     public void enableJmxReporter() {
-        // as above
+        // There are no reporters.
     }
 
     @Override
     public void enableConsoleReporter(TimeDuration consoleReportRate) {
-        // as above
+        // There are no reporters.
     }
 }

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Which of Ratis' metrics are shown, and as what. The list is short: the others cost time and tell little. */
+/** Lists the Ratis metrics that Nexus exports, and their exported names. The others cost more than they reveal. */
 final class RatisMetricNames {
-    /** Stands for a peer in Ratis' names. */
+    /** The placeholder for a peer id in a Ratis metric name. */
     private static final String PEER = "%s";
 
     private static final String TIME = "_seconds_total";
@@ -44,10 +44,12 @@ final class RatisMetricNames {
     private RatisMetricNames() {}
 
     /**
-     * @param component as Ratis calls it
-     * @param name as Ratis calls it, with {@code %s} for a peer
-     * @param shown without prefix; for timers without suffix
-     * @param scale from Ratis' unit to ours
+     * One exported metric.
+     *
+     * @param component the Ratis component name
+     * @param name the Ratis metric name, with {@code %s} for a peer id
+     * @param shown the exported name without its prefix and, for a timer, without its suffix
+     * @param scale the factor from the Ratis unit to the exported unit
      */
     record Row(String component, String name, String shown, double scale, String help) {
         String gauge() {
@@ -68,10 +70,10 @@ final class RatisMetricNames {
         }
     }
 
-    /** A row and the peer in the name, if there is one. */
+    /** A matching row, and the peer id in the metric name if there is one. */
     record Match(Row row, @Nullable String peer) {}
 
-    /** Null for a metric that is not shown. */
+    /** Returns the row for a Ratis metric, or null if the metric is not exported. */
     static @Nullable Match find(String component, String name) {
         for (Row row : ROWS) {
             if (row.component.equals(component)) {

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Shows Ratis' metrics among the node's, with segment and peer as labels. Thread-safe. */
+/** Exports the Ratis metrics with the node's own metrics, labelled by segment and peer. Thread-safe. */
 public final class RatisSamples {
-    /** One scrape asks for some thirty names: they share a look. */
+    /** One scrape reads about thirty metrics, so the samples are collected once and cached for this time. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final String nodeId;

@@ -13,11 +13,12 @@ import io.nexus.api.raft.metrics.ConsensusMetrics;
 import java.util.concurrent.Executor;
 
 /**
- * Takes the commands that other nodes forward to this one as the owner of their segments, and hands them to the local
- * batchers: never further on, the sender decides what to do with a refusal. Runs on the event loop and never blocks it.
+ * Receives the commands that other nodes forward to this node as the leader, and offers them to the local batchers. It
+ * never forwards a command again; the sender decides how to handle a refusal. Runs on the gRPC event loop and never
+ * blocks it.
  */
 public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImplBase {
-    /** Commands of one stream that are not answered; more are not read from the connection. */
+    /** The endpoint stops reading from a stream while this many of its commands await a response. */
     private static final int UNANSWERED_MAX = 8_192;
 
     private final String clusterId;
@@ -26,7 +27,11 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
     private final ConsensusMetrics metrics;
     private final PauseGuard pauses;
 
-    /** @param worker writes the replies; runs one task at a time */
+    /**
+     * Creates the endpoint.
+     *
+     * @param worker writes the responses; must run one task at a time
+     */
     public ForwardEndpoint(
             String clusterId, SegmentBatchers batchers, Executor worker, PauseGuard pauses, ConsensusMetrics metrics) {
         this.clusterId = clusterId;
@@ -43,7 +48,7 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
         return new Frames(out);
     }
 
-    /** One sender's stream. */
+    /** Reads the stream of one sender. Only its first frame carries the cluster id. */
     private final class Frames implements StreamObserver<ForwardFrame> {
         private final ForwardReplyWriter replies;
         private boolean introduced;
@@ -56,7 +61,7 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
         public void onNext(ForwardFrame frame) {
             if (!introduced && !frame.getClusterId().equals(clusterId)) {
                 replies.close(Status.FAILED_PRECONDITION.withDescription(
-                        "this node belongs to cluster " + clusterId + ", not to " + frame.getClusterId()));
+                        "This node belongs to cluster " + clusterId + ", not to " + frame.getClusterId()));
                 return;
             }
             introduced = true;

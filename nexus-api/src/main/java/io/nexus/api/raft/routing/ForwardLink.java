@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one other node. A command is sent only when a stream stands, so that one that waits here is certainly not
- * applied; when the stream breaks, what was sent is unknown and what waits is refused, and another attempt to open a
- * stream is made after a pause, when there is something to send.
+ * Forwards commands to one other node. A command leaves the queue only when the stream is connected and writable, so a
+ * queued command is certain not to have been applied. When the stream breaks, sent commands get an unknown outcome and
+ * queued commands are refused. The next command after a backoff opens a new stream.
  *
- * <p>Threads: {@link #send} and {@link #check} may be called by any; all else runs on the worker.
+ * <p>Any thread may call {@link #send}, {@link #check} and {@link #close}. All other work runs on the worker.
  */
 final class ForwardLink {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardLink.class);
@@ -38,18 +38,18 @@ final class ForwardLink {
     private final ConsensusMetrics metrics;
 
     private final Queue<CommandAttempt> queue = new ConcurrentLinkedQueue<>();
-    /** Queued or unanswered. */
+    /** The number of commands that are queued or awaiting a response. */
     private final AtomicInteger load = new AtomicInteger();
 
     private final CoalescingTask stepping;
     private volatile boolean closed;
 
-    // of the worker
+    // Used only on the worker.
     private @Nullable ForwardStream exchange;
     private long openAgainNanos = System.nanoTime();
     private int failures;
 
-    /** Who says what to which cluster. */
+    /** The identity that this node sends in the first frame of a stream. */
     record Sender(String nodeId, String clusterId) {}
 
     ForwardLink(
@@ -83,6 +83,7 @@ final class ForwardLink {
         stepping.wake();
     }
 
+    /** Cancels the stream if it is stuck. Called periodically. */
     void check(long nowNanos) {
         if (load.get() > 0) {
             onWorker(() -> breakIfStuck(nowNanos));
@@ -93,7 +94,7 @@ final class ForwardLink {
         closed = true;
         onWorker(() -> {
             if (exchange != null) {
-                exchange.cancel("this node is shutting down");
+                exchange.cancel("This node is shutting down");
             }
             refuseQueue();
         });
@@ -165,7 +166,7 @@ final class ForwardLink {
                     bytes += size;
                 }
             } else {
-                load.decrementAndGet(); // given up by its caller
+                load.decrementAndGet(); // the router has withdrawn the attempt
             }
             next = queue.peek();
         }
@@ -187,14 +188,14 @@ final class ForwardLink {
             return;
         }
         if (open.silentNanos(nowNanos) > limits.silenceMax().toNanos()) {
-            open.cancel("no answer");
+            open.cancel("The peer did not respond in time");
         } else if (!queue.isEmpty()
                 && open.blockedNanos(nowNanos) > limits.blockedMax().toNanos()) {
-            open.cancel(open.wasReady() ? "does not read" : "not reachable");
+            open.cancel(open.wasReady() ? "The peer stopped reading" : "The peer is not reachable");
         }
     }
 
-    private void broke(ForwardStream broken, String why) {
+    private void handleFailure(ForwardStream broken, String why) {
         if (exchange == broken) {
             exchange = null;
             failures = broken.wasAnswered() ? 0 : Math.min(failures + 1, 10);
@@ -202,14 +203,14 @@ final class ForwardLink {
             openAgainNanos =
                     System.nanoTime() + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
             if (!closed && failures <= 1) {
-                LOG.atInfo().addKeyValue("peer", nodeId).addKeyValue("why", why).log("forwarding stream broke");
+                LOG.atInfo().addKeyValue("peer", nodeId).addKeyValue("why", why).log("Forwarding stream failed");
             }
             metrics.streamBroke(nodeId);
             refuseQueue();
         }
     }
 
-    /** Comes on gRPC's threads. */
+    /** Handles the events of the stream, which arrive on gRPC threads. */
     private final class ExchangeEvents implements ForwardStream.Events {
         @Override
         public void ready() {
@@ -225,7 +226,7 @@ final class ForwardLink {
         public void broke(ForwardStream exchange, String why) {
             onWorker(() -> {
                 exchange.giveUp();
-                ForwardLink.this.broke(exchange, why);
+                handleFailure(exchange, why);
             });
         }
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 
 /**
- * One forwarding stream to each other node, opened when it is first needed. Streams are written by one worker, so that
- * what gathers while a frame is made goes into the next. Thread-safe, never blocks.
+ * Holds one {@link ForwardLink} to each other node, created on first use. One worker writes all streams, so commands
+ * that arrive while it builds a frame share the next frame. Thread-safe and non-blocking.
  */
 public final class ForwardLinks implements AutoCloseable {
     private final Peers peers;
@@ -24,12 +24,14 @@ public final class ForwardLinks implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param loadMax commands queued or unanswered on one link
-     * @param frameCommandsMax commands in one message
-     * @param frameBytesMax encoded bytes of the commands in one message, unless one command alone is larger
-     * @param blockedMax a link that could not send for so long is broken
-     * @param silenceMax a link that got no answer for so long is broken; longer than an owner takes to say "unknown"
-     * @param backoffMax between attempts to open a stream
+     * The size and time limits of forwarding.
+     *
+     * @param loadMax the maximum number of commands that are queued or awaiting a response on one link
+     * @param frameCommandsMax the maximum number of commands in one frame
+     * @param frameBytesMax the maximum encoded size of the commands in one frame; a single command may exceed it
+     * @param blockedMax a stream that is not writable for this long is cancelled
+     * @param silenceMax a stream without a response for this long is cancelled; must exceed the leader's batch timeout
+     * @param backoffMax the maximum delay between attempts to open a stream
      */
     public record Limits(
             int loadMax,
@@ -42,7 +44,11 @@ public final class ForwardLinks implements AutoCloseable {
                 new Limits(8_192, 512, 128 << 10, Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofSeconds(1));
     }
 
-    /** @param worker runs one task at a time */
+    /**
+     * Creates the links.
+     *
+     * @param worker must run one task at a time
+     */
     public ForwardLinks(Peers peers, String clusterId, Executor worker, Limits limits, ConsensusMetrics metrics) {
         this.peers = peers;
         this.clusterId = clusterId;
@@ -51,7 +57,7 @@ public final class ForwardLinks implements AutoCloseable {
         this.metrics = metrics;
     }
 
-    /** Takes the attempt, which is answered once unless it is withdrawn. */
+    /** Queues the attempt for the node. The attempt receives one result unless it is withdrawn. */
     void send(String nodeId, CommandAttempt attempt) {
         if (closed) {
             attempt.refused(SubmitRefusal.of(SubmitFailure.CLOSED));
@@ -60,12 +66,12 @@ public final class ForwardLinks implements AutoCloseable {
         links.computeIfAbsent(nodeId, this::link).send(attempt);
     }
 
-    /** Breaks links that are stuck; called periodically. */
+    /** Cancels the streams that are stuck. Called periodically. */
     public void check(long nowNanos) {
         links.values().forEach(link -> link.check(nowNanos));
     }
 
-    /** Ends the streams; what is under way becomes unknown. */
+    /** Cancels all streams. Commands in flight get an unknown outcome. */
     @Override
     public void close() {
         closed = true;

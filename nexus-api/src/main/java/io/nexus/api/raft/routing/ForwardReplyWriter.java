@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers on one forwarding stream: they gather until the worker writes them, many in a message, as fast as the
- * other side reads. While too many commands are unanswered no more are read. Thread-safe, never blocks.
+ * Writes the responses of one inbound forwarding stream. Responses accumulate until the worker writes them, many in
+ * each message, as fast as the sender reads. While too many commands await a response, the writer requests no further
+ * frames. Thread-safe and non-blocking.
  */
 final class ForwardReplyWriter {
     private static final int OUTCOMES_MAX = 512;
@@ -29,7 +30,7 @@ final class ForwardReplyWriter {
     private volatile boolean gone;
     private volatile @Nullable Status closing;
 
-    /** Must be made before the call's handler returns. */
+    /** Must be called before the handler of the gRPC call returns. */
     ForwardReplyWriter(ServerCallStreamObserver<ForwardReply> stream, Executor worker, int unansweredMax) {
         this.stream = stream;
         this.stepping = new CoalescingTask(worker, this::step, this::gone);
@@ -40,7 +41,7 @@ final class ForwardReplyWriter {
         stream.request(1);
     }
 
-    /** So many answers will come. */
+    /** Records that this many commands have arrived and await a response. */
     void expect(int commands) {
         unanswered.addAndGet(commands);
     }
@@ -52,19 +53,19 @@ final class ForwardReplyWriter {
         }
     }
 
-    /** The frame was taken in: reads the next as soon as there is room for its answers. */
+    /** Requests the next frame as soon as the number of commands in flight is below the limit. */
     void requestMore() {
         readPending.set(true);
         readIfRoom();
     }
 
-    /** Ends the stream after what is queued. */
+    /** Closes the stream after the queued responses have been written. */
     void close(Status status) {
         closing = status;
         stepping.wake();
     }
 
-    /** The other side is gone: answers have nowhere to go. */
+    /** Discards all responses, because the sender has disconnected. */
     void gone() {
         gone = true;
         queue.clear();

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life of one forwarding stream, sending side. Each attempt that was sent is answered exactly once: from a reply,
- * or as unknown when the stream is given up. Sent to by one thread at a time; replies come on gRPC's event loop.
+ * The sending side of one forwarding stream. Each sent attempt receives exactly one result: the leader's response, or
+ * an unknown outcome if the stream fails first. One thread at a time may send, and responses arrive on the gRPC event
+ * loop.
  */
 final class ForwardStream implements ClientResponseObserver<ForwardFrame, ForwardReply> {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardStream.class);
@@ -45,11 +46,11 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
 
     private record Sent(CommandAttempt attempt, long nanos) {}
 
-    /** Never blocks, never throws; any thread. */
+    /** Receives the events of a stream, on any thread. Must not block or throw. */
     interface Events {
         void ready();
 
-        /** One attempt that was sent got its answer. */
+        /** Reports that a sent attempt has received its result. */
         void answered();
 
         void broke(ForwardStream exchange, String why);
@@ -62,7 +63,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
 
     static ForwardStream open(Channel channel, ForwardLink.Sender sender, Events events) {
         ForwardStream exchange = new ForwardStream(sender, events);
-        // Answers are passed on where they arrive: nothing that hears of them blocks.
+        // Responses are delivered directly on the event loop, because none of their callbacks blocks.
         ForwardServiceGrpc.newStub(channel).withExecutor(Runnable::run).forward(exchange);
         return exchange;
     }
@@ -73,7 +74,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
         requests.setOnReadyHandler(events::ready);
     }
 
-    /** True if a frame sent now leaves at once, over a connection that stands. */
+    /** Returns whether the stream is connected and can send a frame without buffering it. */
     boolean isReady() {
         ClientCallStreamObserver<ForwardFrame> open = frames;
         boolean ready = open != null && !ended && open.isReady();
@@ -88,12 +89,12 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
         return wasReady;
     }
 
-    /** True if the other side ever answered on it. */
+    /** Returns whether the peer has ever responded on this stream. */
     boolean wasAnswered() {
         return wasAnswered;
     }
 
-    /** Sends attempts that were taken, all before their deadlines. */
+    /** Sends the attempts as one frame. They must have been taken, and their deadlines must not have passed. */
     void send(List<CommandAttempt> attempts) {
         long now = System.nanoTime();
         ForwardFrame.Builder frame = ForwardFrame.newBuilder();
@@ -114,7 +115,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
         frames().onNext(frame.build());
     }
 
-    /** How long ago the oldest attempt that has no answer was sent, or since anything was heard if that is less. */
+    /** Returns the age of the oldest attempt in flight, or the time since the last response if that is shorter. */
     long silentNanos(long nowNanos) {
         long oldest = nowNanos;
         for (Sent sent : unanswered.values()) {
@@ -123,18 +124,18 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
         return nowNanos - Math.max(oldest, heardNanos);
     }
 
-    /** How long nothing could be sent. */
+    /** Returns the time since the stream was last writable, or since it was opened if it never was. */
     long blockedNanos(long nowNanos) {
         return nowNanos - (wasReady ? readyNanos : openedNanos);
     }
 
-    /** Ends the stream; the events say so when it has ended. */
+    /** Cancels the stream. The listener is notified when gRPC has closed it. */
     void cancel(String why) {
         ended = true;
         frames().cancel(why, null);
     }
 
-    /** The stream is over: what was not answered will not be. */
+    /** Reports an unknown outcome for each attempt in flight. Called after the stream has ended. */
     void giveUp() {
         for (Long id : List.copyOf(unanswered.keySet())) {
             Sent sent = unanswered.remove(id);
@@ -168,7 +169,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
     public void onCompleted() {
         ended = true;
         frames().onCompleted();
-        events.broke(this, "closed by the other side");
+        events.broke(this, "The peer closed the stream");
     }
 
     private static void answer(CommandAttempt attempt, ForwardedOutcome outcome) {
@@ -184,7 +185,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
             LOG.atError()
                     .addKeyValue("segment", attempt.segment())
                     .setCause(malformed)
-                    .log("outcome cannot be read");
+                    .log("Failed to decode the outcome of a forwarded command");
             attempt.refused(SubmitRefusal.of(SubmitFailure.UNKNOWN));
             return;
         }
@@ -196,7 +197,9 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
         return new SubmitRefusal(failure(outcome.getFailure()), hint, outcome.getRetryAfterMs());
     }
 
-    /** A word of a later version means that something else happened than we know: leave it open. */
+    /**
+     * Parses a failure name. A name from a later version counts as UNKNOWN, because the command may have been applied.
+     */
     private static SubmitFailure failure(String name) {
         for (SubmitFailure failure : SubmitFailure.values()) {
             if (failure.name().equals(name)) {
@@ -209,7 +212,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
     private ClientCallStreamObserver<ForwardFrame> frames() {
         ClientCallStreamObserver<ForwardFrame> open = frames;
         if (open == null) {
-            throw new IllegalStateException("the stream was not started");
+            throw new IllegalStateException("The stream has not been started");
         }
         return open;
     }

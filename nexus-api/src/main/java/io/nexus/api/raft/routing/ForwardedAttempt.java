@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A forwarded command in the local batcher, and where its answer goes. */
+/** Offers a forwarded command to the local batcher, and writes its result to the sender's stream. */
 final class ForwardedAttempt implements CommandAttempt.Answers {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedAttempt.class);
 
@@ -30,7 +30,7 @@ final class ForwardedAttempt implements CommandAttempt.Answers {
         this.replies = replies;
     }
 
-    /** Answers that the command was not taken. */
+    /** Responds that the command was not accepted. */
     static void refuse(ForwardedCommand command, SubmitFailure why, ForwardReplyWriter replies) {
         new ForwardedAttempt(command.getId(), replies).refuse(SubmitRefusal.of(why));
     }
@@ -52,7 +52,7 @@ final class ForwardedAttempt implements CommandAttempt.Answers {
             LOG.atError()
                     .addKeyValue("segment", command.getSegment())
                     .setCause(malformed)
-                    .log("forwarded command cannot be read");
+                    .log("Failed to decode a forwarded command");
             answers.refuse(SubmitRefusal.of(SubmitFailure.CLOSED));
             return;
         }

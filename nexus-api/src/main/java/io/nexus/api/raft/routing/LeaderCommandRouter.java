@@ -32,11 +32,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets commands decided by whoever owns their segment, and keeps trying until the caller's deadline: another attempt
- * after a short pause whenever one ended without a decision, always with the same command id.
+ * Sends each command to the leader of its segment: to the local batcher, or over a forwarding link. If an attempt
+ * produces no outcome, the router retries after a short pause, with the same command id, until the caller's deadline.
+ * The number of pending commands is bounded.
  *
- * <p>Threads: {@link #submit} may be called by any and never blocks; {@link #sweep} is called by one thread every few
- * milliseconds and does everything that depends on time. Bounds: the number of commands that are not decided.
+ * <p>Any thread may call {@link #submit}, which never blocks. One thread calls {@link #sweep} every few milliseconds to
+ * handle all retries and deadlines.
  */
 public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.Listener {
     private static final long FAR_NANOS = TimeUnit.DAYS.toNanos(1);
@@ -55,7 +56,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     private final OutageTracker outages;
 
     private final Set<RoutedCommand> pending = ConcurrentHashMap.newKeySet();
-    /** For people: who owned a segment when somebody did. */
+    /** The last known leader of each segment, for error messages. */
     private final Map<Integer, String> lastOwners = new ConcurrentHashMap<>();
 
     private final AtomicInteger count = new AtomicInteger();
@@ -63,18 +64,24 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     private volatile IntSupplier clusterLevel = () -> FeatureLevel.BASE;
 
     /**
-     * @param pendingMax commands of this node's callers that are not decided
-     * @param commandBytesMax of one command
-     * @param margin the caller hears so long before its deadline, or a tenth of what is left if that is less
-     * @param patience an outage that lasts longer is answered soon
-     * @param soon how long a command waits in such an outage
+     * The size and time limits of routing.
+     *
+     * @param pendingMax the maximum number of pending commands from this node's clients
+     * @param commandBytesMax the maximum encoded size of a command
+     * @param margin how long before the caller's deadline the router gives up, capped at a tenth of the remaining time
+     * @param patience the duration after which an outage makes new commands fail fast
+     * @param soon the timeout of a command during such an outage
      */
     public record Limits(int pendingMax, int commandBytesMax, Duration margin, Duration patience, Duration soon) {
         public static final Limits DEFAULT =
                 new Limits(16_384, 512 << 10, Duration.ofMillis(300), Duration.ofSeconds(6), Duration.ofMillis(500));
     }
 
-    /** Where commands can go. */
+    /**
+     * The components through which the router finds and reaches leaders.
+     *
+     * @param seats returns the other nodes that are assigned a voting replica of a segment
+     */
     public record Routes(
             String selfId,
             RaftGroupView groups,
@@ -148,12 +155,12 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
         return clusterLevel.getAsInt();
     }
 
-    /** Sets the source of the cluster's feature level; without one, the level is the lowest. */
+    /** Sets the source of the cluster's feature level. The default is the lowest level. */
     public void clusterLevel(IntSupplier level) {
         clusterLevel = level;
     }
 
-    /** From now on nothing new is taken; what is pending goes on. */
+    /** Refuses new commands from now on. Pending commands continue. */
     public void stop() {
         stopping = true;
     }
@@ -162,7 +169,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
         return count.get();
     }
 
-    /** Answers what is pending, as at a deadline. */
+    /** Refuses new commands and fails the pending ones, with an unknown outcome if they may have been applied. */
     public void close() {
         stopping = true;
         for (RoutedCommand command : pending) {
@@ -193,7 +200,10 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
         }
     }
 
-    /** A node without a working member relies on what others said, and every other time asks a member instead. */
+    /**
+     * Returns the node to send the next attempt to. A node without a running replica knows the leader only from hints,
+     * so it sends every second attempt to one of the replicas, which redirects it if necessary.
+     */
     private @Nullable String target(RoutedCommand command, @Nullable String owner) {
         int segment = command.segment();
         int tries = command.tries();
@@ -205,10 +215,10 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     }
 
     /**
-     * Notes which segments have no owner, whether or not somebody asks for them: the first caller after a long outage
-     * shall hear soon too. Called about once a second, by the thread of {@link #sweep}.
+     * Records an outage for each segment without a leader, even if no command is waiting. The first command in a long
+     * outage then also fails fast. Called about once a second, on the thread that calls {@link #sweep}.
      *
-     * @param segments their number, the meta group not counted
+     * @param segments the number of segments, excluding the meta group
      */
     public void look(int segments, long nowNanos) {
         for (int segment = 0; segment <= segments; segment++) {
@@ -218,7 +228,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
         }
     }
 
-    /** Retries what is due, answers what is late, and leaves owners that are owners no more. */
+    /** Fails commands that have timed out, retries those that are due, and reroutes those sent to a former leader. */
     public void sweep(long nowNanos) {
         if (count.get() == 0) {
             return;

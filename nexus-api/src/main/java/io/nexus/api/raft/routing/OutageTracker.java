@@ -10,19 +10,23 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Since when which segments get nothing decided. On the minority side of a partition callers must hear soon that it is
- * so, instead of waiting until their deadlines in growing numbers. An owner who was not asked yet is waited for: after an
- * outage, and when a cluster starts, its first answer takes longer than others. Thread-safe.
+ * Tracks how long each segment has been unable to commit. On the minority side of a partition, commands must fail fast
+ * instead of piling up until their deadlines. A leader that has not been tried yet still gets the full timeout, because
+ * its first response after an outage or a cluster start is slow. Thread-safe.
  */
 final class OutageTracker {
-    /** Failures further apart than this are not one outage. */
+    /** Failures that are further apart than this belong to separate outages. */
     private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ConcurrentMap<Integer, Outage> outages = new ConcurrentHashMap<>();
     private final long patienceNanos;
     private final IntFunction<@Nullable String> owners;
 
-    /** @param failed owners that were asked in vain since it began */
+    /**
+     * One outage.
+     *
+     * @param failed the leaders that were tried without success since it began
+     */
     private record Outage(long beganNanos, long lastNanos, Set<String> failed) {
         Outage with(Outage next) {
             Set<String> all = failed;
@@ -35,15 +39,17 @@ final class OutageTracker {
     }
 
     /**
-     * @param patience longer than an ordinary failover takes
-     * @param owners of segments, as far as this node knows
+     * Creates a tracker.
+     *
+     * @param patience the duration after which an outage counts as long; must exceed a normal failover
+     * @param owners returns the leader of a segment, as far as this node knows
      */
     OutageTracker(Duration patience, IntFunction<@Nullable String> owners) {
         this.patienceNanos = patience.toNanos();
         this.owners = owners;
     }
 
-    /** @param owner who was asked; null: there was none to ask */
+    /** Records a failed attempt. The leader is null if none was known. */
     void failed(int segment, @Nullable String owner, long nowNanos) {
         outages.merge(
                 segment,
@@ -57,7 +63,7 @@ final class OutageTracker {
         }
     }
 
-    /** True if it has lasted so long that new commands should not wait for its end. */
+    /** Returns whether the outage has lasted long enough that new commands should fail fast. */
     boolean isLong(int segment, long nowNanos) {
         Outage outage = outages.get(segment);
         if (outage == null || isOver(outage, nowNanos) || nowNanos - outage.beganNanos <= patienceNanos) {
@@ -67,7 +73,7 @@ final class OutageTracker {
         return owner == null || outage.failed.contains(owner);
     }
 
-    /** 0 while there is none. */
+    /** Returns the duration of the segment's outage; 0 if there is none. */
     long millis(int segment, long nowNanos) {
         Outage outage = outages.get(segment);
         return outage == null ? 0 : Math.max(0, (nowNanos - outage.beganNanos) / 1_000_000);

@@ -15,8 +15,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command of one of this node's callers, from submission to answer: at most one attempt at a time counts, the others
- * were given up. Thread-safe.
+ * The state of a client command from submission to response. At most one attempt is current at a time; earlier ones
+ * have failed or were abandoned. Thread-safe.
  */
 final class RoutedCommand implements CommandAttempt.Answers {
     /** An attempt that states its age is proposed within this time or not at all, and the age includes this time. */
@@ -34,18 +34,23 @@ final class RoutedCommand implements CommandAttempt.Answers {
     private volatile @Nullable String target;
     private volatile @Nullable String owner;
     private volatile long retryAtNanos = never();
-    /** Written by whoever makes the attempt, one at a time. */
+    /** Written only by the thread that starts an attempt, and only one thread does so at a time. */
     private int tries;
 
-    /** Hears of the ends of attempts, on any thread. */
+    /** Receives the results of attempts, on any thread. */
     interface Listener {
         void decided(RoutedCommand command, CommandResult decided);
 
-        /** The attempt counted until now. */
+        /** Reports that the current attempt has failed. Not called for an abandoned attempt. */
         void refused(RoutedCommand command, SubmitRefusal refusal);
     }
 
-    /** @param answerByNanos of {@link System#nanoTime}: no attempt after it, the caller must hear before its deadline */
+    /**
+     * Creates the command.
+     *
+     * @param answerByNanos the {@link System#nanoTime} at which the router gives up, shortly before the caller's
+     *     deadline
+     */
     RoutedCommand(int segment, Envelope envelope, byte[] encoded, long answerByNanos, Listener listener) {
         this.segment = segment;
         this.envelope = envelope;
@@ -62,18 +67,18 @@ final class RoutedCommand implements CommandAttempt.Answers {
         return future;
     }
 
-    /** True once an attempt ended with an unknown outcome. */
+    /** Returns whether any attempt has ended with an unknown outcome. */
     boolean perhapsApplied() {
         return perhapsApplied;
     }
 
-    /** Node id that the last attempt went to. */
+    /** Returns the node id to which the last attempt was sent. */
     @Nullable
     String target() {
         return target;
     }
 
-    /** The same if it was believed to be the owner; null: it was only to say who is. */
+    /** Returns the target of the last attempt if it was believed to be the leader, or null if it was just a replica. */
     @Nullable
     String owner() {
         return owner;
@@ -87,22 +92,25 @@ final class RoutedCommand implements CommandAttempt.Answers {
         return nowNanos - answerByNanos >= 0;
     }
 
-    /** Nothing is under way and the pause after the last attempt is over. */
+    /** Returns whether no attempt is in flight and the pause after the last one has passed. */
     boolean isWaiting(long nowNanos) {
         return current.get() == null && nowNanos - retryAtNanos >= 0;
     }
 
-    /** The owner that the attempt under way went to; null if there is none, or it only went to ask. */
+    /**
+     * Returns the presumed leader that has the attempt in flight; null if none is in flight or it went to another
+     * replica.
+     */
     @Nullable
     String withOwner() {
         return current.get() == null ? null : owner;
     }
 
     /**
-     * The next attempt counts from now on; only called where none does.
+     * Creates the next attempt and makes it the current one. Must not be called while there is a current attempt.
      *
-     * @param isOwner the node is believed to be the owner; otherwise it is a member that may know
-     * @param featureLevel supplies the cluster's level; asked only for a retry
+     * @param isOwner whether the node is believed to be the leader, rather than just a replica
+     * @param featureLevel supplies the cluster's feature level; called only for a retry
      */
     CommandAttempt attempt(@Nullable String nodeId, boolean isOwner, IntSupplier featureLevel) {
         Command command = envelope.command();
@@ -119,7 +127,10 @@ final class RoutedCommand implements CommandAttempt.Answers {
         return attempt;
     }
 
-    /** The engine rejects this attempt if it may have forgotten an earlier one. */
+    /**
+     * Creates a retry that states its age. The engine rejects it if an earlier attempt may have left the deduplication
+     * window.
+     */
     private CommandAttempt agedAttempt() {
         long now = System.nanoTime();
         long proposeBy = now + Math.min(answerByNanos - now, AGED_ATTEMPT_NANOS);
@@ -133,7 +144,7 @@ final class RoutedCommand implements CommandAttempt.Answers {
         retryAtNanos = nanos;
     }
 
-    /** The attempt under way does not count any more; it may have been proposed. */
+    /** Abandons the current attempt. If it can no longer be withdrawn, the command may have been applied. */
     void abandon() {
         CommandAttempt abandoned = current.getAndSet(null);
         if (abandoned != null && !abandoned.withdraw()) {
@@ -143,7 +154,7 @@ final class RoutedCommand implements CommandAttempt.Answers {
 
     @Override
     public void decided(CommandAttempt attempt, CommandResult decided) {
-        listener.decided(this, decided); // of whichever attempt: the command id makes them one
+        listener.decided(this, decided); // the result of any attempt is valid, because all share the command id
     }
 
     @Override
@@ -152,9 +163,9 @@ final class RoutedCommand implements CommandAttempt.Answers {
             perhapsApplied = true;
         }
         if (current.get() != attempt) {
-            return; // given up before
+            return; // the attempt was abandoned
         }
-        retryAtNanos = never(); // until the listener has set the pause
+        retryAtNanos = never(); // prevents a retry until the listener has set the pause
         if (current.compareAndSet(attempt, null)) {
             listener.refused(this, refusal);
         }

@@ -7,7 +7,9 @@ import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What callers read when a command was not decided: which segment, who should have, and what to do next. */
+/**
+ * Builds the client errors for commands that got no outcome. Each says whether anything changed and what to do next.
+ */
 public final class RoutingProblems {
     private static final Duration SOON = Duration.ofSeconds(1);
 
@@ -15,8 +17,10 @@ public final class RoutingProblems {
     private final IntFunction<@Nullable String> onlyNode;
 
     /**
-     * @param nodeName from node id to what people call the node
-     * @param onlyNode id of the one node that a lone segment is on; null for the others
+     * Creates the factory.
+     *
+     * @param nodeName maps a node id to its display name
+     * @param onlyNode returns the node id of a single-replica segment, and null for other segments
      */
     public RoutingProblems(UnaryOperator<String> nodeName, IntFunction<@Nullable String> onlyNode) {
         this.nodeName = nodeName;
@@ -30,8 +34,9 @@ public final class RoutingProblems {
             return Problem.retry(
                     Reason.NO_LEADER,
                     SOON,
-                    "%s is on node %s alone, as pools with one replica are, and this node has not reached that one%s."
-                            + " Nothing was changed. Ask that node itself, or retry when it is back.",
+                    "%s holds single-replica pools and exists only on node %s, which this node has been unable"
+                            + " to reach%s. Nothing was changed. Send the request to that node, or retry when it"
+                            + " is back.",
                     segment(segment),
                     nodeName.apply(only),
                     since);
@@ -39,8 +44,9 @@ public final class RoutingProblems {
         return Problem.retry(
                 Reason.NO_LEADER,
                 SOON,
-                "%s has had no owner that this node can reach%s (last known: %s). Nothing was changed. Retry, on another "
-                        + "node if this one may be cut off; `nexus status` shows the members.",
+                "%s has had no leader that this node can reach%s (last known: %s). Nothing was changed."
+                        + " Retry, on another node if this one may be partitioned. Run `nexus status` to see the"
+                        + " replicas.",
                 segment(segment),
                 since,
                 lastOwner == null ? "none" : nodeName.apply(lastOwner));
@@ -49,8 +55,8 @@ public final class RoutingProblems {
     Problem unknown(int segment, @Nullable String owner) {
         return Problem.of(
                 Reason.OUTCOME_UNKNOWN,
-                "The owner of %s (%s) did not answer in time: the change may have been made. Repeat the request, which "
-                        + "has no second effect, or look up what holds now.",
+                "The leader of %s (%s) did not respond in time, so the change may have been made. Repeat"
+                        + " the request, which has no second effect, or look up the current state.",
                 lower(segment(segment)),
                 owner == null ? "unknown" : nodeName.apply(owner));
     }
@@ -59,7 +65,8 @@ public final class RoutingProblems {
         return Problem.retry(
                 Reason.OVERLOADED,
                 Duration.ofMillis(Math.max(50, retryAfterMillis)),
-                "The owner of %s (%s) has more requests waiting than it can serve in time. Nothing was changed. Retry "
+                "The leader of %s (%s) has more requests queued than it can serve in time. Nothing was"
+                        + " changed. Retry "
                         + "later.",
                 lower(segment(segment)),
                 owner == null ? "unknown" : nodeName.apply(owner));
@@ -69,8 +76,8 @@ public final class RoutingProblems {
         return Problem.retry(
                 Reason.OVERLOADED,
                 SOON,
-                "This node has %d requests that are not decided yet, its limit. Nothing was changed. Retry later, or on "
-                        + "another node.",
+                "This node has reached its limit of %d requests in flight. Nothing was changed. Retry"
+                        + " later, or on another node.",
                 limit);
     }
 
@@ -78,7 +85,8 @@ public final class RoutingProblems {
         return Problem.retry(
                 Reason.NO_LEADER,
                 SOON,
-                "The request's deadline was over before %s could be asked. Nothing was changed. Retry with more time.",
+                "The request's deadline passed before it could be sent to %s. Nothing was changed. Retry"
+                        + " with a longer timeout.",
                 lower(segment(segment)));
     }
 
@@ -86,19 +94,19 @@ public final class RoutingProblems {
         return Problem.retry(
                 Reason.NODE_STARTING,
                 SOON,
-                "This node stood still for some seconds and takes no writes that may be older than that. Nothing was "
-                        + "changed. Retry, or ask another node.");
+                "This node was paused for several seconds and is refusing writes that may have arrived"
+                        + " during the pause. Nothing was changed. Retry, or use another node.");
     }
 
     Problem shuttingDown() {
         return Problem.retry(
-                Reason.NO_LEADER, SOON, "This node is shutting down. Nothing was changed. Ask another node.");
+                Reason.NO_LEADER, SOON, "This node is shutting down. Nothing was changed. Use another node.");
     }
 
     Problem tooLarge(int bytes, int limit) {
         return Problem.of(
                 Reason.MESSAGE_TOO_LARGE,
-                "The request has %d bytes, the limit is %d. Nothing was changed.",
+                "The request has %d bytes, but the limit is %d. Nothing was changed.",
                 bytes,
                 limit);
     }

@@ -15,9 +15,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells when a connection ends by which another member spoke to this node's Raft port: the operating system closes those
- * of a dead process at once. Only connections count that lasted for a second: who flaps is left to Ratis' timeouts, and
- * so is who came with an old disk, which shows by then.
+ * Reports when another node's connection to this node's Raft port closes. The operating system closes the connections
+ * of a dead process immediately, so this is the first sign of a dead leader.
+ *
+ * <p>Only connections that lasted at least a second are reported. That leaves two cases to the Ratis timeouts: a
+ * flapping peer, and a peer with a rolled-back disk, which is detected within that second.
  */
 final class MemberConnections extends ServerTransportFilter implements ServerInterceptor {
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -25,7 +27,11 @@ final class MemberConnections extends ServerTransportFilter implements ServerInt
 
     private final Consumer<String> ended;
 
-    /** @param ended hears the node id, on Ratis' threads: must not block */
+    /**
+     * Creates the filter.
+     *
+     * @param ended receives the peer's node id on a Ratis thread; must not block
+     */
     MemberConnections(Consumer<String> ended) {
         this.ended = ended;
     }
@@ -60,7 +66,7 @@ final class MemberConnections extends ServerTransportFilter implements ServerInt
         return connection == null || connection.member != null ? listener : new Introduction<>(listener, connection);
     }
 
-    /** Every message of a member names it. */
+    /** Learns the node id of a connection's peer from its first Raft message. */
     private static final class Introduction<Q> extends SimpleForwardingServerCallListener<Q> {
         private final Connection connection;
 

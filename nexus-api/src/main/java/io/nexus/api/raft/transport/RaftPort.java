@@ -6,15 +6,15 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 
-/** Where Ratis listens. Stateless. */
+/** Probes the TCP port on which a Ratis server listens. Stateless. */
 public final class RaftPort {
     private static final int ANSWER_MILLIS = 200;
 
     private RaftPort() {}
 
     /**
-     * True if the machine answers that nobody listens there: the process is gone. False if somebody does, or if nobody
-     * says anything. Blocks for a fifth of a second, and for the name if it is not known yet.
+     * Returns true if the host refuses the connection, which means that the process is gone. Returns false if it
+     * accepts or stays silent. Blocks for up to 200 ms, plus the time to resolve the host name.
      */
     public static boolean refuses(String address) {
         int colon = address.lastIndexOf(':');
@@ -31,16 +31,17 @@ public final class RaftPort {
     }
 
     /**
-     * Ratis ends the process without a word of ours if it cannot bind, and does so late: look first.
+     * Checks that Ratis will be able to bind its port. Ratis binds late in the startup, and exits the JVM if that
+     * fails, before Nexus can report the cause.
      *
-     * @throws IOException if the address is taken, or not of this machine
+     * @throws IOException if the address is in use or does not belong to this machine
      */
     public static void requireFree(String host, int port) throws IOException {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(host, port));
         } catch (IOException e) {
-            throw new IOException("raft cannot listen on " + host + ":" + port + ": " + e.getMessage(), e);
+            throw new IOException("Cannot listen for Raft on " + host + ":" + port + ": " + e.getMessage(), e);
         }
     }
 }

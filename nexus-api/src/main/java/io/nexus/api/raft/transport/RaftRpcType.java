@@ -13,7 +13,10 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** Ratis' own gRPC transport with {@link PromptAppender}s and {@link ForcedElectionLimiter}. Ratis makes it by its name, so it is public. */
+/**
+ * The gRPC transport of Ratis, extended with {@link PromptAppender} and {@link ForcedElectionLimiter}. It is public
+ * because Ratis instantiates it by name.
+ */
 public final class RaftRpcType implements RpcType {
     @Override
     public String name() {

@@ -21,9 +21,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
- * What we change in Ratis' own gRPC server: two threads instead of a pool without limit, nobody but members may
- * call, and a member only has what is on its disk. Clients and administration come through this JVM, so their services on the port would
- * only be a way in.
+ * Customizes the gRPC server of Ratis. It replaces the unbounded thread pool with two threads, and installs
+ * {@link RecipientCheck}, {@link DurableReplies} and {@link MemberConnections}. It also blocks the client and admin
+ * services of Ratis: Nexus calls those inside the JVM, so on the port they would only be an attack surface.
  */
 public final class RaftTransport implements GrpcServices.Customizer, AutoCloseable {
     private static final int THREADS = 2;
@@ -36,9 +36,11 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     private final ExecutorService executor = Threads.daemons("raft-grpc").fixedPool(THREADS);
 
     /**
-     * @param nodeId of this node: what is meant for others is refused
-     * @param synced as {@link DurableReplies} wants it
-     * @param ended as {@link MemberConnections} wants it
+     * Creates the customizer.
+     *
+     * @param nodeId the id of this node; messages addressed to another id are refused
+     * @param synced returns the index of a Raft group's last log entry on disk, or -1 if the group is not running
+     * @param ended receives the node id of a peer whose connection has closed; must not block
      */
     public RaftTransport(String nodeId, ToLongFunction<RaftGroupId> synced, Consumer<String> ended) {
         this.addressee = new RecipientCheck(nodeId);
@@ -54,7 +56,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
 
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-        // The last one given looks first.
+        // gRPC runs the interceptors in reverse order of registration.
         return builder.executor(executor)
                 .addTransportFilter(connections)
                 .intercept(connections)
@@ -70,6 +72,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
         executor.shutdown();
     }
 
+    /** Rejects calls to every service but the server-to-server Raft protocol. */
     private static final class MembersOnly implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -79,7 +82,8 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
                 return next.startCall(call, headers);
             }
             call.close(
-                    Status.PERMISSION_DENIED.withDescription("only members of the group may call this port"),
+                    Status.PERMISSION_DENIED.withDescription(
+                            "This port serves only the Raft protocol between replicas"),
                     new Metadata());
             return new ServerCall.Listener<>() {};
         }

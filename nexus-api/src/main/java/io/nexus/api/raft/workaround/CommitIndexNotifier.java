@@ -10,11 +10,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.Parameters;
 
 /**
- * Lets followers know what is committed where no further entry comes that would tell them. One look for all groups of the
- * node, and none while nothing is committed. Thread-safe, never blocks the caller.
+ * Sends followers the new commit index when no further entry would carry it. Ratis 3.3.0 sends it only with the next
+ * entry or heartbeat, up to half a second later. One timer serves all Raft groups of the node, and it runs only after a
+ * commit. Thread-safe and non-blocking.
+ *
+ * <p>This class can be removed when {@code CommitNewsIntegrationTest} passes without it.
  */
 public final class CommitIndexNotifier implements AutoCloseable {
-    /** As long as it takes an entry to follow the one before at once; whoever comes later is not waited for. */
+    /** Long enough for a back-to-back entry to carry the commit index, which saves the extra heartbeat. */
     private static final long AFTER_MILLIS = 5;
 
     private final Set<PromptAppender> waiting = ConcurrentHashMap.newKeySet();

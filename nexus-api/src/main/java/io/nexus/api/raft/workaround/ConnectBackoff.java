@@ -8,7 +8,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 /**
  * Cancels gRPC's reconnect backoff on the channels to a Raft peer. The backoff grows to two minutes while a peer is
  * down, and every call fails until it is over. Ratis 3.3.0 cancels it after a failed append but not after a failed vote
- * request, so a candidate could not reach a peer that has returned. The method is on a package-private class of Ratis.
+ * request, so a candidate could not reach a peer that has returned. The method is on a package-private class of Ratis,
+ * so it is called by reflection.
+ *
+ * <p>This class can be removed when {@code ConnectBackoffIntegrationTest} passes without it.
  */
 final class ConnectBackoff {
     private ConnectBackoff() {}

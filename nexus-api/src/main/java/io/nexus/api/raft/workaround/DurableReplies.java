@@ -19,13 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a leader that this member has an entry when it is on this node's disk, and not before. Ratis 3.3.0 waits for the
- * disk when an entry comes first; when it comes again, because the connection broke or another member leads now, it
- * answers at once for what it has in memory. While the disk is slow a majority could be counted that no disk has; and
- * after the log failed, the leader would never send the entries that the dead process only had in memory to the new one.
+ * Delays a follower's acknowledgement of an entry until the entry is on disk.
  *
- * <p>Such answers wait here until the log was synced, or the connection ends. They are as few as the appends that a leader
- * leaves unanswered. Thread-safe; the thread that asks the log again exists only once an answer had to wait.
+ * <p>Ratis 3.3.0 waits for the disk only when an entry first arrives. If the entry arrives again, after a reconnect or
+ * a leader change, Ratis acknowledges it from memory. With a slow disk, the leader could then commit an entry that no
+ * quorum has stored. If the follower's log then failed, the leader would never resend the entries that the restarted
+ * process has lost.
+ *
+ * <p>This interceptor holds such replies until the log is synced or the call ends. Their number is bounded by the
+ * leader's limit of outstanding appends. Thread-safe; the polling thread starts when the first reply is held.
+ *
+ * <p>{@code DurableRepliesTest.repeatedEntry_withRatisAlone_answeredFromMemory} shows the defect. This class can be
+ * removed when a new version of Ratis makes that test fail.
  */
 public final class DurableReplies implements ServerInterceptor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DurableReplies.class);
@@ -35,7 +40,11 @@ public final class DurableReplies implements ServerInterceptor, AutoCloseable {
     private final ScheduledThreadPoolExecutor later =
             Threads.daemons("raft-replies").scheduler();
 
-    /** @param synced index of the last entry of a group's log that is on disk; -1 where the group does not run */
+    /**
+     * Creates the interceptor.
+     *
+     * @param synced returns the index of a Raft group's last log entry on disk, or -1 if the group is not running
+     */
     public DurableReplies(ToLongFunction<RaftGroupId> synced) {
         this.synced = synced;
         later.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -61,7 +70,7 @@ public final class DurableReplies implements ServerInterceptor, AutoCloseable {
                                 reply.getServerReply().getRaftGroupId().getId()));
     }
 
-    /** One connection's answers. Its lock keeps answers that were let go apart from new ones. */
+    /** Holds the premature replies of one call. Its lock serializes the release of held replies with new replies. */
     private final class Waiting<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final Queue<A> early = new ArrayDeque<>();
         private boolean closed;
@@ -77,7 +86,7 @@ public final class DurableReplies implements ServerInterceptor, AutoCloseable {
                 return;
             }
             if (early.isEmpty()) {
-                LOG.atInfo().log("an entry came again and is not on disk yet: its leader waits");
+                LOG.atInfo().log("Delaying the acknowledgement of a resent entry until it is on disk");
                 askAgain();
             }
             early.add(message);

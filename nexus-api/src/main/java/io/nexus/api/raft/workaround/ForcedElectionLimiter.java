@@ -26,21 +26,26 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a member stand only once without having asked whether the others want an election. Ratis leaves out that question
- * (the pre-vote) when a leader hands over or its process is gone ({@code FastFailover}). If too few answer, Ratis 3.3.0 goes
- * on like that in one later term after the other, and a leader who is fine for the others steps down each time. Here
- * whoever has not answered just before that has refused: the member is a follower again, and Ratis asks first from then on.
+ * Limits a forced election, one that skips the pre-vote, to a single round.
  *
- * <p>Stands between Ratis and its gRPC transport. Thread-safe.
+ * <p>Ratis forces an election for a leadership transfer, and {@code FastFailover} uses the same request. If too few
+ * peers respond, Ratis 3.3.0 repeats the election in one higher term after another, still without a pre-vote, and each
+ * new term deposes a leader that the other replicas can reach. This class gives such vote requests a deadline just
+ * below the election timeout. Ratis counts a failed request as a rejection, so the candidate becomes a follower again
+ * and its next election starts with a pre-vote.
+ *
+ * <p>The class is a proxy between Ratis and its gRPC transport, and is thread-safe. It is also the hook for
+ * {@link ConnectBackoff} and {@link RatisTransportCloser}. The limit can be removed when
+ * {@code SuccessionIntegrationTest.heirWhomNobodyAnswers_standsOnce} passes without it.
  */
 public final class ForcedElectionLimiter implements InvocationHandler {
-    /** Of the shortest time after which Ratis would stand again. */
+    /** The deadline of a forced vote request, as a fraction of the minimum election timeout. */
     private static final double SHARE = 0.9;
 
     private final GrpcServices wire;
     private final long answerNanos;
     private final long roundNanos;
-    /** Group to when this member last asked whether there should be an election. */
+    /** The last pre-vote that this node sent, by Raft group id. */
     private final Map<ByteString, Asked> asked = new ConcurrentHashMap<>();
 
     private final ScheduledThreadPoolExecutor clock =
@@ -48,7 +53,11 @@ public final class ForcedElectionLimiter implements InvocationHandler {
 
     private record Asked(long term, long nanos) {}
 
-    /** @param roundNanos for which Ratis waits for votes at most */
+    /**
+     * Creates the handler.
+     *
+     * @param roundNanos the longest time that Ratis waits for votes
+     */
     private ForcedElectionLimiter(GrpcServices wire, long answerNanos, long roundNanos) {
         this.wire = wire;
         this.answerNanos = answerNanos;
@@ -65,7 +74,7 @@ public final class ForcedElectionLimiter implements InvocationHandler {
                 new ForcedElectionLimiter(wire, (long) (timeoutMin * SHARE), timeoutMax));
     }
 
-    /** Ratis' own transport, which appenders need. */
+    /** Returns the Ratis transport behind the proxy, for code that needs its concrete class. */
     public static GrpcServicesImpl wire(RaftServerRpc over) {
         return (GrpcServicesImpl) ((ForcedElectionLimiter) Proxy.getInvocationHandler(over)).wire;
     }

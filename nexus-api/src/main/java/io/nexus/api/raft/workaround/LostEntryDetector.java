@@ -5,8 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognises a follower whose log ends before entries that it acknowledged, for instance because it discarded a damaged
- * tail at startup. A single rejection that points below matchIndex proves nothing: heartbeats and appends use separate
- * streams, so the rejection may be older than the acknowledgement. Only a rejection that persists counts. Thread-safe.
+ * tail at startup. Ratis 3.3.0 does not resend those entries while the Raft group is idle. Thread-safe.
+ *
+ * <p>A single rejection that points below matchIndex proves nothing: heartbeats and appends use separate streams, so
+ * the rejection may be older than the acknowledgement. Only a rejection that persists counts.
+ *
+ * <p>This class can be removed when {@code TruncatedFollowerLogIntegrationTest} passes without it.
  */
 final class LostEntryDetector {
     /** Less than the heartbeat interval, so that the second rejected heartbeat confirms the first. */

@@ -10,16 +10,21 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
- * Sends a group's log to one follower, as Ratis 3.3.0 does but for two things and
- * {@link #getNextIndexForInconsistency one repair}. Its thread is woken only if there is
- * something to send: Ratis wakes it five times for an entry, and with many groups that is much of what an entry costs.
- * And a follower hears soon that an entry is committed ({@link CommitIndexNotifier}): Ratis tells it with the next entry, or after
- * half a second, and a member would know less than a node that follows the feed.
+ * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in three ways.
+ *
+ * <ul>
+ *   <li>Its thread is woken only if there is something to send. Ratis wakes it five times for each entry, which is a
+ *       large part of an entry's cost with many Raft groups. {@code RaftBench} measures that cost.
+ *   <li>The follower learns promptly that an entry is committed; see {@link CommitIndexNotifier}. A voting replica
+ *       would otherwise lag behind the read replicas. {@code CommitNewsIntegrationTest} covers this.
+ *   <li>It resends entries that the follower has lost; see {@link LostEntryDetector}.
+ *       {@code TruncatedFollowerLogIntegrationTest} covers this.
+ * </ul>
  */
 public final class PromptAppender extends GrpcLogAppender {
     private final CommitIndexNotifier news;
     private final LostEntryDetector lostEntries = new LostEntryDetector();
-    /** Up to here the follower was told, or will be before it could hear anything else. */
+    /** The highest commit index that a request to the follower has carried so far. */
     private volatile long toldIndex = RaftLog.INVALID_LOG_INDEX;
 
     public PromptAppender(
@@ -33,11 +38,14 @@ public final class PromptAppender extends GrpcLogAppender {
         return ForcedElectionLimiter.wire(getServer().getRaftServer().getServerRpc());
     }
 
-    /** The log, the commit index or what is known of the follower changed. Any thread, also with the group's lock held. */
+    /**
+     * Called when the log, the commit index or the follower's state has changed. The caller may be any thread, and may
+     * hold the Raft group's lock.
+     */
     @Override
     public void notifyLogAppender() {
         if (!getRaftLog().isOpened()) {
-            return; // an answer that comes after the group was closed
+            return; // a response arrived after the group was closed
         }
         if (shouldSendAppendEntries() || getLeaderState().isFollowerBootstrapping(getFollower())) {
             super.notifyLogAppender();
@@ -48,7 +56,8 @@ public final class PromptAppender extends GrpcLogAppender {
 
     /**
      * After a rejected heartbeat Ratis 3.3.0 never lowers nextIndex below matchIndex + 1, so a follower that lost
-     * acknowledged entries would stay behind in an idle group. This resends the log from where the follower's ends.
+     * acknowledged entries would stay behind in an idle group. This override resends from the end of the follower's
+     * log.
      */
     @Override
     protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
@@ -57,15 +66,16 @@ public final class PromptAppender extends GrpcLogAppender {
         return lost ? Math.min(next, replyNextIndex) : next;
     }
 
-    /** The follower has entries that it does not know to be committed. */
+    /** Returns whether the follower has all committed entries but has not been sent the current commit index. */
     private boolean hasNews() {
         long committed = getRaftLog().getLastCommittedIndex();
         return committed > toldIndex && getFollower().getMatchIndex() >= committed;
     }
 
-    /** Tells the follower, if nothing did meanwhile. */
+    /** Sends the commit index in a heartbeat, unless another request has carried it in the meantime. */
     void tell() {
-        // With data under way a heartbeat does not say what is committed; its answer brings us back here.
+        // While entries are in flight, a heartbeat cannot advance the commit index. Their response triggers another
+        // notification.
         if (hasNews() && !hasPendingDataRequests()) {
             triggerHeartbeat();
         }
@@ -75,7 +85,7 @@ public final class PromptAppender extends GrpcLogAppender {
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat) throws RaftLogIOException {
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
         if (request != null) {
-            // A follower believes no more than what the request shows it to have.
+            // A follower advances its commit index only up to the last entry that the request matches.
             long shown = request.getPreviousLog().getIndex() + request.getEntriesCount();
             toldIndex = Math.max(toldIndex, Math.min(request.getLeaderCommit(), shown));
         }

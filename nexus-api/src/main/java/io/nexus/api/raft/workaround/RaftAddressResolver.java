@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes Ratis dial each peer at its current address instead of the one in a group's Raft configuration. Ratis 3.3.0 cannot
- * change that address: it treats a configuration with the same ids as unchanged, and its {@link PeerProxyMap} keeps the
- * first address that it saw for an id. Resolving by id also needs no leader, which a group may be unable to elect before
- * its replicas reach each other.
+ * Makes Ratis dial each peer at its current address instead of the one in a group's Raft configuration. Ratis 3.3.0
+ * cannot change that address: it treats a configuration with the same ids as unchanged, and its {@link PeerProxyMap}
+ * keeps the first address that it saw for an id. Resolving by id also needs no leader, which a group may be unable to
+ * elect before its replicas reach each other.
  *
- * <p>Ratis has no hook for this, so the resolver wraps the map's private connection factory. Thread-safe.
+ * <p>Ratis has no hook for this, so the resolver wraps the map's private connection factory. Thread-safe. This class
+ * can be removed when {@code AddressChangeSystemTest} passes without it.
  */
 public final class RaftAddressResolver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAddressResolver.class);
@@ -40,7 +41,7 @@ public final class RaftAddressResolver implements AutoCloseable {
         this.peers = peers;
     }
 
-    /** Returns the peer with its current address; unchanged if this node's plan does not contain it. */
+    /** Returns the peer with its current address; unchanged if this node's topology does not contain it. */
     public static RaftPeer resolve(RaftPeer peer, Peers peers) {
         for (NodeEntry node : peers.others()) {
             if (node.nodeId().equals(peer.getId().toString())) {
@@ -66,7 +67,7 @@ public final class RaftAddressResolver implements AutoCloseable {
             };
             field.set(connections, resolving);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis has no PeerProxyMap.createProxy", e);
+            throw new IllegalStateException("This version of Ratis has no field PeerProxyMap.createProxy", e);
         }
         new EventThread(timer).everyAfterDelay(POLL_INTERVAL, () -> closeOutdated(connections));
     }
@@ -79,7 +80,7 @@ public final class RaftAddressResolver implements AutoCloseable {
                 LOG.atInfo()
                         .addKeyValue("node", id)
                         .addKeyValue("address", address)
-                        .log("reconnecting to a Raft peer at its new address");
+                        .log("Reconnecting to a Raft peer at its new address");
                 connections.resetProxy(id);
             }
         });

@@ -18,12 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a group's log usable again after two crashes that Ratis 3.3.0 does not foresee. Only what the group's newest
- * marker covers is deleted: the store has it, and Ratis was about to delete it too. Called before Ratis opens the log.
+ * Repairs a Raft log after two kinds of crash that Ratis 3.3.0 does not recover from. It runs before Ratis opens the
+ * log.
  *
- * <p>A process that dies between the arrival of a marker and the purge leaves an open file that ends before the marker:
- * Ratis then refuses every append for ever. One that dies in mid-purge leaves a gap, because Ratis deletes the newest
- * file first: then the whole server does not start. Both are shown in the Ratis lab ({@code PullCrashTest}).
+ * <ul>
+ *   <li>A crash between the arrival of a snapshot marker and the purge leaves an open log file that ends before the
+ *       marker. Ratis then refuses every append.
+ *   <li>A crash during a purge leaves a gap, because Ratis deletes the newest file first. The whole server then fails
+ *       to start.
+ * </ul>
+ *
+ * <p>The repair deletes only files that the newest snapshot marker covers, which Ratis was about to delete as well.
+ * {@code PullCrashTest} in the {@code ratislab} tests reproduces both crashes. This class can be removed when that test
+ * passes without its own copy of the repair, {@code ToyLogRepair}.
  */
 public final class RaftLogRepair {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogRepair.class);
@@ -33,15 +40,19 @@ public final class RaftLogRepair {
 
     private final SizeInBytes entryMax;
 
-    /** @param entryMax Ratis' limit of an entry's size */
+    /**
+     * Creates the repair.
+     *
+     * @param entryMax the maximum entry size that Ratis is configured with
+     */
     public RaftLogRepair(SizeInBytes entryMax) {
         this.entryMax = entryMax;
     }
 
-    /** One file of the log; {@code end} is -1 where it has no entry. */
+    /** One log file; {@code end} is -1 if it has no entry. */
     private record LogFile(Path path, long start, long end, boolean open) {}
 
-    /** @param group the group's directory, with {@code current} and {@code sm} in it */
+    /** Repairs the log in a Raft group's directory, which contains {@code current} and {@code sm}. */
     public void repair(Path group) throws IOException {
         long marker = newestMarker(group.resolve("sm"));
         if (marker < 0) {
@@ -56,7 +67,7 @@ public final class RaftLogRepair {
                 LOG.atWarn()
                         .addKeyValue("file", file.path)
                         .addKeyValue("marker", marker)
-                        .log("deleted a part of the log that a crash in its purge left behind");
+                        .log("Deleted a log file left over from a crash during a purge");
             } else {
                 next = file.start;
             }
@@ -71,8 +82,7 @@ public final class RaftLogRepair {
             Matcher open = OPEN.matcher(name);
             if (closed.matches()) {
                 files.add(new LogFile(path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2)), false));
-            } else if (open.matches()
-                    && Files.size(path) > 0) { // an empty one is Ratis' to delete: a full disk leaves it
+            } else if (open.matches() && Files.size(path) > 0) { // a full disk leaves an empty file; Ratis deletes it
                 files.add(new LogFile(path, Long.parseLong(open.group(1)), lastIndex(path), true));
             }
         }
@@ -92,8 +102,9 @@ public final class RaftLogRepair {
                     null,
                     entry -> last.set(entry.getIndex()));
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("file", file).setCause(e).log("this part of the log cannot be read to its end");
-            return Long.MAX_VALUE; // what follows the damage may be all there is of it: Ratis is to refuse it
+            LOG.atWarn().addKeyValue("file", file).setCause(e).log("Cannot read a log file to its end");
+            return Long
+                    .MAX_VALUE; // keep the file: it may hold the only copy of later entries, and Ratis must reject it
         }
         return last.get();
     }

@@ -11,14 +11,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the kernel close a Raft connection whose remote host is silent, so that gRPC resolves the peer's name again and
- * reconnects. Ratis 3.3.0 sets no keepalive, and its request timeout leaves the connection open: a leader would write to
- * a vanished host until TCP gives up, after about a quarter of an hour.
+ * reconnects. Ratis 3.3.0 sets no keepalive, and its request timeout leaves the connection open: a leader would write
+ * to a vanished host until TCP gives up, after about a quarter of an hour.
  *
- * <p>The probes are TCP keepalives rather than HTTP/2 pings, for two reasons. A gRPC server with default settings answers
- * frequent pings with GOAWAY. And a peer that is only slow or paused keeps its connections, because its kernel responds.
+ * <p>The probes are TCP keepalives rather than HTTP/2 pings, for two reasons. A gRPC server with default settings
+ * answers frequent pings with GOAWAY. And a peer that is only slow or paused keeps its connections, because its kernel
+ * responds.
  *
  * <p>Ratis offers no access to its channel builders, so this class is a Netty extension. Only the Netty that is shaded
- * into Ratis loads it, through {@link java.util.ServiceLoader}, which requires it to be public.
+ * into Ratis loads it, through {@link java.util.ServiceLoader}, which requires it to be public. It can be removed when
+ * {@code NewIpSystemTest} passes without it.
  */
 public final class RaftSocketOptions extends ChannelInitializerExtension {
     private static final Logger LOG = LoggerFactory.getLogger(RaftSocketOptions.class);

@@ -13,18 +13,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes Ratis' server, which may wait for itself: in 3.3.0 a log that is closed holds its lock and waits for the thread that
- * cleans its cache, and if that one has just begun it waits for the lock. Whoever waits there for seconds is interrupted, and goes
- * on closing; all that was acknowledged is synced before.
+ * Closes the Ratis server and breaks a deadlock that can occur in Ratis 3.3.0. A closing log holds its lock while it
+ * waits for its cache eviction thread, and that thread needs the same lock if it has just started. A watchdog
+ * interrupts any thread that waits there for seconds, and the close then continues. All acknowledged entries are
+ * already synced at that point.
+ *
+ * <p>{@code ServerCloseTest} covers the watchdog. This class can be removed when Ratis no longer holds the log's lock
+ * while it calls {@code AwaitToRun.close}.
  */
 public final class RatisServerCloser {
     private static final Logger LOG = LoggerFactory.getLogger(RatisServerCloser.class);
-    /** Waiting there takes milliseconds. */
+    /** A normal wait takes milliseconds. A thread that is found waiting in two checks in a row is deadlocked. */
     private static final long LOOK_MILLIS = 1_500;
 
     private RatisServerCloser() {}
 
-    /** Blocks until it is closed. */
+    /** Blocks until the server is closed. */
     public static void close(Closeable server) throws IOException {
         CountDownLatch closed = new CountDownLatch(1);
         Threads.daemons("raft-close-watch").start(() -> watch(closed));
@@ -42,7 +46,9 @@ public final class RatisServerCloser {
                 Set<Thread> waiting = waiting();
                 for (Thread thread : waiting) {
                     if (before.contains(thread)) {
-                        LOG.atWarn().addKeyValue("thread", thread.getName()).log("a log that closes waits for itself");
+                        LOG.atWarn()
+                                .addKeyValue("thread", thread.getName())
+                                .log("Interrupting a thread that deadlocked while closing a Raft log");
                         thread.interrupt();
                     }
                 }

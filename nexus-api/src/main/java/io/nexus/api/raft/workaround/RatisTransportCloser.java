@@ -12,16 +12,18 @@ import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 
 /**
- * Closes Ratis' gRPC transport without the two seconds for which Netty's event loops stay to see whether more work comes.
- * Ratis ends the loops last, when its port is free and all connections are closed: from then on there is nothing to wait for.
- * The loops are private in Ratis 3.3.0; where they cannot be found, closing takes as long as it did.
+ * Closes the gRPC transport of Ratis without waiting for the two-second quiet period of Netty's event loops. Ratis
+ * shuts the loops down last, after the port and all connections are closed, so nothing needs to wait for them.
+ *
+ * <p>The loops are private fields in Ratis 3.3.0. If reflection cannot find them, this class waits for the full close.
+ * It only saves time and has no test of its own; it can be removed when Ratis skips the quiet period.
  */
 final class RatisTransportCloser {
     private static final long LOOK_MILLIS = 5;
 
     private RatisTransportCloser() {}
 
-    /** Blocks until nobody can reach this member, and it reaches nobody. */
+    /** Blocks until the port and all connections are closed. */
     static void close(GrpcServices wire) throws IOException {
         List<EventLoopGroup> loops = loops(wire);
         CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -39,7 +41,7 @@ final class RatisTransportCloser {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while the transport was closing");
+            throw new InterruptedIOException("Interrupted while closing the Raft transport");
         }
         failure(closed);
     }
@@ -48,7 +50,7 @@ final class RatisTransportCloser {
         try {
             closed.getNow(null);
         } catch (CompletionException e) {
-            throw new IOException("the transport did not close", e.getCause());
+            throw new IOException("Failed to close the Raft transport", e.getCause());
         }
     }
 

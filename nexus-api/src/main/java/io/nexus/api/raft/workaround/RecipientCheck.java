@@ -16,9 +16,12 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes only what is meant for this node. Ratis looks at the group and not at the addressee: a node that lost its disk
- * and came back at the same address would answer in the name of the member that it was, with votes that it forgot and
- * entries that it does not have.
+ * Rejects Raft messages that are addressed to another node id. Ratis 3.3.0 checks the group id of a message but not its
+ * recipient. A node that lost its disk returns at the same address with a new id. Without this check it would respond
+ * as its former self, although it has lost that replica's votes and entries.
+ *
+ * <p>{@code WipedMemberTest} in the {@code ratislab} tests shows how Ratis treats such a node, but no test covers this
+ * check alone. This class can be removed when Ratis compares the recipient with its own id.
  */
 public final class RecipientCheck implements ServerInterceptor {
     private final ByteString self;
@@ -52,7 +55,10 @@ public final class RecipientCheck implements ServerInterceptor {
                 return;
             }
             refused = true;
-            call.close(Status.UNAVAILABLE.withDescription("another node is here now"), new Metadata());
+            call.close(
+                    Status.UNAVAILABLE.withDescription(
+                            "The message is addressed to a node id that is no longer at this address"),
+                    new Metadata());
             super.onCancel();
         }
 
@@ -76,7 +82,7 @@ public final class RecipientCheck implements ServerInterceptor {
         return request == null || request.getReplyId().equals(self);
     }
 
-    /** Who says a member's message to whom; null if it is none. */
+    /** Returns the header that names the sender and recipient, or null if the message is not a Raft request. */
     public static @Nullable RaftRpcRequestProto request(Object message) {
         if (message instanceof AppendEntriesRequestProto append) {
             return append.getServerRequest();

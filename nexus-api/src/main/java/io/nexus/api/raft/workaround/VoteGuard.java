@@ -26,13 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the terms and votes of this node's groups through a full disk. Ratis 3.3.0 writes them to a temporary file and
- * renames it even if the write failed, so that a vote asked for on a full disk leaves an empty file in place of the last
- * one. Ratis still has the last durable vote in memory, and each group's directory has a block on disk that was written
- * before: that block takes the vote and replaces the empty file, which needs no free space on file systems that write in
- * place (ext4, XFS).
+ * Preserves the term and vote of each Raft group when the disk is full.
  *
- * <p>Thread-safe. Its lock is held while it writes, so that a spare block is not filled by two; nothing else waits for it.
+ * <p>Ratis 3.3.0 writes them to a temporary file and renames it even if the write failed, so a vote request on a full
+ * disk replaces the last vote with an empty file. Ratis still has the last durable vote in memory. This class
+ * preallocates a spare block in each group's directory, writes the vote into it, and renames it over the empty file.
+ * That needs no free space on file systems that overwrite in place (ext4, XFS).
+ *
+ * <p>Thread-safe. The lock keeps two threads from writing the same spare block, and nothing else waits for it.
+ *
+ * <p>{@code VoteGuardTest} and {@code RatisGroupsIntegrationTest} cover the restore, starting from an emptied file.
+ * This class can be removed when Ratis no longer renames the file after a failed write.
  */
 public final class VoteGuard {
     private static final Logger LOG = LoggerFactory.getLogger(VoteGuard.class);
@@ -48,28 +52,33 @@ public final class VoteGuard {
         this.hosted = hosted;
     }
 
-    /** Makes missing spare blocks, as far as there is space. Tells whether some vote is not on disk any more. Blocks. */
+    /**
+     * Returns whether any vote is missing from the disk. Also creates missing spare blocks, if there is space. Blocks.
+     */
     public synchronized boolean lost() {
         boolean lost = false;
         for (HostedGroup group : hosted.get()) {
             Path root = directory.of(group.division().getGroup().getGroupId());
             try {
                 if (!Files.exists(RaftMeta.in(root))) {
-                    continue; // the group is being made or removed
+                    continue; // the group is being created or removed
                 }
                 lost |= RaftMeta.read(RaftMeta.in(root)) == null;
                 prepare(root);
             } catch (IOException e) {
-                LOG.atDebug().addKeyValue("group", root).setCause(e).log("no spare block for a vote");
+                LOG.atDebug()
+                        .addKeyValue("group", root)
+                        .setCause(e)
+                        .log("Failed to allocate the spare block for a vote");
             }
         }
         return lost;
     }
 
     /**
-     * Puts back the votes that are not on disk any more. The process must end after it, or Ratis have been closed before:
-     * a vote that Ratis writes at the same time could be replaced by the one before. Blocks on the disk for as long as
-     * told at most.
+     * Restores the votes that are missing from the disk, and blocks for at most the timeout. Ratis must already be
+     * closed, or the process must exit afterwards, because the restore could overwrite a newer vote that Ratis writes
+     * concurrently.
      */
     public void keep(Duration atMost) {
         Thread keeping = Threads.daemons("nexus-votes").start(this::keepAll);
@@ -88,7 +97,7 @@ public final class VoteGuard {
                     keep(group, root);
                 }
             } catch (IOException | RuntimeException e) {
-                LOG.atError().addKeyValue("group", root).setCause(e).log("a vote could not be put back");
+                LOG.atError().addKeyValue("group", root).setCause(e).log("Failed to restore a vote");
             }
         }
     }
@@ -100,14 +109,14 @@ public final class VoteGuard {
             LOG.atWarn()
                     .addKeyValue("segment", group.segment())
                     .addKeyValue("term", last.getTerm())
-                    .log("put a vote back that a full disk had emptied");
+                    .log("Restored a vote that was lost to a full disk");
             if (last.equals(group.vote())) {
                 return;
             }
         }
     }
 
-    /** Writes a block that takes no new space later. Does nothing where there is one. */
+    /** Allocates the spare block, unless it exists. */
     static void prepare(Path group) throws IOException {
         Path spare = group.resolve(SPARE);
         if (Files.exists(spare) && Files.size(spare) == BLOCK) {
@@ -116,7 +125,7 @@ public final class VoteGuard {
         write(spare, new byte[BLOCK], Set.of(CREATE, WRITE));
     }
 
-    /** Needs no free space if {@link #prepare} was called before. */
+    /** Replaces the vote file with the spare block. Needs no free space if {@link #prepare} was called before. */
     static void putBack(Path group, RaftMeta vote) throws IOException {
         Path spare = group.resolve(SPARE);
         write(spare, vote.bytes(BLOCK), Set.of(CREATE, WRITE));

@@ -1,4 +1,7 @@
-/** Workarounds for defects and gaps in Ratis. Each class names the behaviour that it corrects. */
+/**
+ * Workarounds for defects and gaps in Ratis. Each class names the behaviour that it corrects and says when it can be
+ * removed. Review them all when upgrading Ratis.
+ */
 @NullMarked
 package io.nexus.api.raft.workaround;
 

@@ -208,15 +208,15 @@ class RatisGroupsIntegrationTest {
             assertThatThrownBy(() -> single.groups()
                             .replaceMember(0, "a", cluster.node("b").entry())
                             .get(30, TimeUnit.SECONDS))
-                    .hasMessageContaining("only one member");
+                    .hasMessageContaining("only one voting replica");
             assertThatThrownBy(() -> owner.groups()
                             .replaceMember(1, "x", cluster.add("d").entry())
                             .get(30, TimeUnit.SECONDS))
-                    .hasMessageContaining("not a member");
+                    .hasMessageContaining("not a voting replica");
             assertThatThrownBy(() -> owner.groups()
                             .replaceMember(1, owner.id(), cluster.node("d").entry())
                             .get(30, TimeUnit.SECONDS))
-                    .hasMessageContaining("ask node");
+                    .hasMessageContaining("retry on node");
             await("another owner").atMost(LONG).until(() -> cluster.owner(1) != owner);
         }
     }

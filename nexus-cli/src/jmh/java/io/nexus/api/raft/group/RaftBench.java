@@ -42,9 +42,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * What an entry costs in Ratis alone, by the number of groups that write at once: three members in this JVM with our
- * settings, a state machine that does nothing, real syncs. One entry of each group is under way at a time, as in a node.
- * {@code cpuMicros} through {@code entries} is the processor time of one entry on all three members.
+ * Measures the cost of a log entry in Ratis alone, by the number of Raft groups that write concurrently. It runs three
+ * servers in this JVM with the Nexus settings, an empty state machine and real syncs. As on a node, each group has one
+ * entry in flight. {@code cpuMicros} divided by {@code entries} is the CPU time of one entry on all three replicas.
  *
  * <p>{@code mvn -q -Pjmh -DskipTests verify -Djmh.args="Raft -f 1 -wi 12 -w 5 -i 5 -r 5"}
  */
@@ -66,7 +66,7 @@ public class RaftBench {
     private final List<RaftServer.Division> leaders = new ArrayList<>();
     private Path directory = Path.of("");
 
-    /** For each second. */
+    /** Counters that JMH reports per second. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.OPERATIONS)
     public static class Counts {
@@ -145,10 +145,10 @@ public class RaftBench {
             }
             Thread.onSpinWait();
         }
-        throw new IOException("no leader of " + group);
+        throw new IOException("No leader was elected in " + group);
     }
 
-    /** An entry in each group, all at once. */
+    /** Writes one entry to each Raft group, in parallel. */
     @Benchmark
     public void round(Counts counts) throws IOException {
         long cpu = process.getProcessCpuTime();
@@ -166,7 +166,7 @@ public class RaftBench {
         }
         for (CompletableFuture<RaftClientReply> reply : replies) {
             if (!reply.join().isSuccess()) {
-                throw new IOException("an entry was not written: " + reply.join());
+                throw new IOException("Failed to write an entry: " + reply.join());
             }
         }
         counts.entries += groups;
