@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 public record PeerAddresses(String self, List<String> all) {
     public static final int DEFAULT_PORT = 9002;
     /** The largest supported cluster. Every node connects to every other node. */
-    public static final int MOST = ClusterPlan.NODES_MAX;
+    public static final int MAX_NODES = ClusterPlan.NODES_MAX;
 
     private static final Pattern BRACKETED = Pattern.compile("\\[([0-9a-f:.]+)](?::(\\d{1,5}))?");
     private static final Pattern NAMED = Pattern.compile("([a-z0-9](?:[a-z0-9._-]*[a-z0-9])?)(?::(\\d{1,5}))?");
@@ -37,22 +37,22 @@ public record PeerAddresses(String self, List<String> all) {
      *
      * @param entries {@code host}, {@code host:port}, {@code [v6]} or {@code [v6]:port}; empty for a one-node cluster
      * @param advertised this node's address, in one of the same forms; added if the entries omit it
-     * @throws IllegalArgumentException if an entry is malformed or repeated, or if there are more than {@link #MOST}
+     * @throws IllegalArgumentException if an entry is malformed or repeated, or if there are more than {@link #MAX_NODES}
      *     nodes
      */
     public static PeerAddresses of(Collection<String> entries, String advertised) {
-        String self = normal(advertised);
+        String self = normalize(advertised);
         TreeSet<String> all = new TreeSet<>();
         for (String entry : entries) {
-            String address = normal(entry);
+            String address = normalize(entry);
             if (!all.add(address)) {
                 throw new IllegalArgumentException("peer " + address + " is listed twice");
             }
         }
         all.add(self);
-        if (all.size() > MOST) {
-            throw new IllegalArgumentException(
-                    "the list has " + all.size() + " nodes including this one, but a cluster can have at most " + MOST);
+        if (all.size() > MAX_NODES) {
+            throw new IllegalArgumentException("the list has " + all.size()
+                    + " nodes including this one, but a cluster can have at most " + MAX_NODES);
         }
         return new PeerAddresses(self, List.copyOf(all));
     }
@@ -63,12 +63,12 @@ public record PeerAddresses(String self, List<String> all) {
     }
 
     /** Returns the address of the only node that may propose the initial topology. */
-    public String founder() {
+    public String bootstrapNode() {
         return all.get(0);
     }
 
     /** Returns the canonical {@code host:port} form: lower case, with an IPv6 host in brackets and in one spelling. */
-    public static String normal(String entry) {
+    public static String normalize(String entry) {
         String text = entry.trim().toLowerCase(Locale.ROOT);
         if (BARE_IPV6.matcher(text).matches()) {
             text = "[" + text + "]";
@@ -86,11 +86,11 @@ public record PeerAddresses(String self, List<String> all) {
 
     /** Describes how another node's list differs from this one; empty if they have the same addresses. */
     public String difference(Collection<String> other) {
-        List<String> lacking = new ArrayList<>(all);
-        lacking.removeAll(other);
+        List<String> missing = new ArrayList<>(all);
+        missing.removeAll(other);
         List<String> extra = new ArrayList<>(new TreeSet<>(other));
         extra.removeAll(all);
-        String without = lacking.isEmpty() ? "" : "without " + String.join(", ", lacking);
+        String without = missing.isEmpty() ? "" : "without " + String.join(", ", missing);
         String with = extra.isEmpty() ? "" : "with " + String.join(", ", extra);
         return without + (without.isEmpty() || with.isEmpty() ? "" : " and ") + with;
     }

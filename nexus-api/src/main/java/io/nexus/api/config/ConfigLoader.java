@@ -137,7 +137,7 @@ public final class ConfigLoader {
     private void peers(String machineName) {
         NodeConfig config = config();
         try {
-            PeerAddresses.normal(config.advertised(config.cluster().peerAddr(), machineName));
+            PeerAddresses.normalize(config.advertised(config.cluster().peerAddr(), machineName));
         } catch (IllegalArgumentException e) {
             errors.add(
                     ConfigKey.ADVERTISE_HOST.path() + ": the other nodes could not reach this one: " + e.getMessage());

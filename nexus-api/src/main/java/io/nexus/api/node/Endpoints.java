@@ -81,64 +81,65 @@ final class Endpoints implements AutoCloseable {
     private static final int GROUP_THREADS = 2;
 
     private final LookupThreads groupThreads = new LookupThreads(GROUP_THREADS);
-    private final BindingSweeper claimSweep;
-    private final ShrinkMonitor shrinkWatch;
+    private final BindingSweeper bindingSweeper;
+    private final ShrinkMonitor shrinkMonitor;
     private final int segments;
     private final LookupThreads keyspaceThreads = new LookupThreads(KEYSPACE_THREADS);
 
-    Endpoints(NodeBase base, StartupGate ports, Readiness readiness, String version) {
+    Endpoints(NodeBase base, StartupGate gate, Readiness readiness, String version) {
         CommandIds ids = new CommandIds();
-        CatalogueDirectory further = base.pools().further();
-        PoolResolver poolResolver = new PoolResolver(base.pools(), further, ports.router(), ids, System::nanoTime);
+        CatalogueDirectory catalogueDirectory = base.pools().further();
+        PoolResolver poolResolver =
+                new PoolResolver(base.pools(), catalogueDirectory, gate.router(), ids, System::nanoTime);
 
         LookupService lookups = new LookupService(
-                ports.lookups(), poolResolver, base.pools(), base.identity().nodeId());
+                gate.lookups(), poolResolver, base.pools(), base.identity().nodeId());
         PoolGroupReader groupReader = new PoolGroupReader(base.store(), base.pools(), groupThreads);
         AllocationService allocations = new AllocationService(new AllocationService.Ports(
-                poolResolver, groupReader, ports.router(), ids, ports.lookups(), base.meters()));
-        this.segments = base.setup().segmentsMax();
-        this.claimSweep = new BindingSweeper(
+                poolResolver, groupReader, gate.router(), ids, gate.lookups(), base.meters()));
+        this.segments = base.setup().maxSegments();
+        this.bindingSweeper = new BindingSweeper(
                 base.store(),
                 base.pools(),
-                ports.groups(),
-                ports.router(),
+                gate.groups(),
+                gate.router(),
                 ids,
                 base.identity().nodeId());
         int replication = base.setup().config().hashring().replication();
-        SingleReplicaPools lone = new SingleReplicaPools(ports.cluster(), replication);
-        ReplicaFreshness ages = new ReplicaFreshness(base.store(), ports.cluster(), ports.groups(), ports.lookups());
-        PoolService pools =
-                new PoolService(base.pools(), poolResolver, ports.router(), ids, ages, lone, ports.lookups());
-        this.shrinkWatch = new ShrinkMonitor(
+        SingleReplicaPools singleReplicaPools = new SingleReplicaPools(gate.cluster(), replication);
+        ReplicaFreshness freshness = new ReplicaFreshness(base.store(), gate.cluster(), gate.groups(), gate.lookups());
+        PoolService pools = new PoolService(
+                base.pools(), poolResolver, gate.router(), ids, freshness, singleReplicaPools, gate.lookups());
+        this.shrinkMonitor = new ShrinkMonitor(
                 base.store(),
                 base.pools(),
-                ports.groups(),
-                new PoolShrinking(poolResolver, ports.router(), ids),
+                gate.groups(),
+                new PoolShrinking(poolResolver, gate.router(), ids),
                 pools.leaving(),
                 base.identity().nodeId());
         CatalogueServices catalogue = new CatalogueServices(
-                new PoolGroupService(further, base.pools(), ages, poolResolver, ports.router(), ids),
-                new IspService(further, ages, ports.router(), ids),
-                ages);
+                new PoolGroupService(catalogueDirectory, base.pools(), freshness, poolResolver, gate.router(), ids),
+                new IspService(catalogueDirectory, freshness, gate.router(), ids),
+                freshness);
         ClusterService cluster = new ClusterService(
                 new ClusterService.Sources(
-                        ports.cluster(),
-                        ports.groups(),
+                        gate.cluster(),
+                        gate.groups(),
                         base.store(),
                         base.pools(),
                         readiness,
-                        ports.copies(),
-                        ports.intact()),
+                        gate.replicaStates(),
+                        gate.intact()),
                 version,
                 System::nanoTime);
         MembershipService members = new MembershipService(
-                ports.cluster(),
-                ports.router(),
+                gate.cluster(),
+                gate.router(),
                 ids,
                 replication,
-                ports.clockAtHand(InstantSource.system()),
+                gate.clockWithFallback(InstantSource.system()),
                 base.setup().self(base.identity().nodeId()));
-        RecordService records = new RecordService(base.records(), recordThreads, ports::isOpen);
+        RecordService records = new RecordService(base.records(), recordThreads, gate::isOpen);
         ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
         GrpcServer.Settings settings = base.setup().grpc();
         streams = new StreamEndpoint(
@@ -146,19 +147,23 @@ final class Endpoints implements AutoCloseable {
                 lookups,
                 new StreamEndpoint.Limits(settings.defaultDeadline(), settings.maxDeadline()),
                 base.meters());
-        Keyspace keyspace = new Keyspace(subtrees(base, cluster), ages, keyspaceThreads);
-        Queries queries =
-                new Queries(ages, base.pools(), further, ports.clockAtHand(InstantSource.system()), keyspaceThreads);
-        BngReleaseService gateways = new BngReleaseService(base.pools(), poolResolver, ports.router(), ids);
-        backups = new BackupEndpoint(base.store(), ports.cluster(), ports.intact(), base.records());
+        Keyspace keyspace = new Keyspace(subtrees(base, cluster), freshness, keyspaceThreads);
+        Queries queries = new Queries(
+                freshness,
+                base.pools(),
+                catalogueDirectory,
+                gate.clockWithFallback(InstantSource.system()),
+                keyspaceThreads);
+        BngReleaseService bngReleases = new BngReleaseService(base.pools(), poolResolver, gate.router(), ids);
+        backups = new BackupEndpoint(base.store(), gate.cluster(), gate.intact(), base.records());
         RestoreEndpoint restores = new RestoreEndpoint(
-                new PoolRestorer(poolResolver, ports.router(), ids, lone),
-                new CatalogueRestorer(poolResolver, ports.router(), ids, groupReader),
-                new RecordRestorer(base.records(), ports.router(), ids, recordThreads));
-        UtilizationAlerts thresholds = new UtilizationAlerts(
-                base.meters(), ports.groups(), base.identity().nodeId());
-        thresholds.register(base.pools());
-        base.pools().onCrossing(thresholds);
+                new PoolRestorer(poolResolver, gate.router(), ids, singleReplicaPools),
+                new CatalogueRestorer(poolResolver, gate.router(), ids, groupReader),
+                new RecordRestorer(base.records(), gate.router(), ids, recordThreads));
+        UtilizationAlerts utilizationAlerts = new UtilizationAlerts(
+                base.meters(), gate.groups(), base.identity().nodeId());
+        utilizationAlerts.register(base.pools());
+        base.pools().onCrossing(utilizationAlerts);
         List<BindableService> services = List.of(
                 streams,
                 new AllocationEndpoint(allocations, lookups),
@@ -166,16 +171,16 @@ final class Endpoints implements AutoCloseable {
                 new PoolEndpoint(pools, lookups),
                 new ClusterEndpoint(cluster, members),
                 new UpgradeEndpoint(new UpgradeService(
-                        ports.cluster(),
-                        new FeatureLevelProbe(base.identity(), ports::peers)::probe,
-                        ports.router(),
+                        gate.cluster(),
+                        new FeatureLevelProbe(base.identity(), gate::peers)::probe,
+                        gate.router(),
                         ids)),
                 new GroupEndpoint(catalogue.groups(), pools),
                 new IspEndpoint(catalogue.isps()),
                 new RecordEndpoint(records),
                 new KeyspaceEndpoint(keyspace),
                 new QueryEndpoint(queries),
-                new GatewayEndpoint(gateways),
+                new GatewayEndpoint(bngReleases),
                 new WatchEndpoint(base.watches()),
                 base.recovery(),
                 backups,
@@ -193,11 +198,11 @@ final class Endpoints implements AutoCloseable {
                         records,
                         keyspace,
                         queries,
-                        gateways,
+                        bngReleases,
                         base.watches(),
                         catalogue,
                         new Verifications(base.audits()),
-                        ports.clock()),
+                        gate.clock()),
                 base.meters());
     }
 
@@ -206,18 +211,18 @@ final class Endpoints implements AutoCloseable {
         List<Subtree> subtrees = new ArrayList<>(List.of(
                 new PoolsSubtree(base.store(), base.pools(), values),
                 new AllocationsSubtree(
-                        base.store(), base.pools(), values, base.setup().segmentsMax()),
+                        base.store(), base.pools(), values, base.setup().maxSegments()),
                 ClusterSubtrees.peers(cluster, InstantSource.system()),
                 ClusterSubtrees.hashring(cluster)));
         subtrees.addAll(CatalogueSubtrees.of(base.pools().further()));
-        subtrees.addAll(base.plugged());
+        subtrees.addAll(base.extraSubtrees());
         return subtrees;
     }
 
     void start() throws IOException {
         grpc.start();
-        claimSweep.start(segments);
-        shrinkWatch.start();
+        bindingSweeper.start(segments);
+        shrinkMonitor.start();
         try {
             http.start();
         } catch (RuntimeException e) {
@@ -226,7 +231,7 @@ final class Endpoints implements AutoCloseable {
     }
 
     /** Reports to gRPC health checks that the node is serving. */
-    void serving() {
+    void markServing() {
         grpc.serving();
     }
 
@@ -242,6 +247,14 @@ final class Endpoints implements AutoCloseable {
     @Override
     public void close() {
         ShutdownSequence.closeInOrder(
-                backups, grpc, streams, http, claimSweep, shrinkWatch, recordThreads, groupThreads, keyspaceThreads);
+                backups,
+                grpc,
+                streams,
+                http,
+                bindingSweeper,
+                shrinkMonitor,
+                recordThreads,
+                groupThreads,
+                keyspaceThreads);
     }
 }

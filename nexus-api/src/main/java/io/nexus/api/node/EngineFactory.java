@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * Creates the state machines of this node: a catalogue engine for the meta group, and an allocator for each segment.
  */
 record EngineFactory(NodeStore store, String clusterId, Supplier<SegmentPuller> puller) {
-    StateMachineFactory.Machine machine(int segment, int incarnation, GroupHooks hooks) {
+    StateMachineFactory.Machine create(int segment, int incarnation, GroupHooks hooks) {
         Engine engine = segment == META_SEGMENT ? new CatalogueEngine() : new SegmentEngine(segment);
         return StateMachineFactory.Machine.of(new StoreStateMachine(
                 segment,

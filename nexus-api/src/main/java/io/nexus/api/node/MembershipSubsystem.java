@@ -48,107 +48,113 @@ import org.slf4j.LoggerFactory;
  * leadership checks, staleness tracking, and the reconciliation of local replicas with the topology.
  */
 public final class MembershipSubsystem implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(MembershipSubsystem.class);
-    private static final long LOOK_MILLIS = 250;
-    private static final long STOP_MILLIS = 1_000;
-    private static final long MARK_MILLIS = 1_000;
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipSubsystem.class);
+    private static final long POLL_INTERVAL_MILLIS = 250;
+    private static final long STOP_TIMEOUT_MILLIS = 1_000;
+    private static final long DISK_MARK_INTERVAL_MILLIS = 1_000;
     /**
      * How long to collect the other peers' responses before telling a peer with a rolled-back disk to stop. This time
      * plus the heartbeat interval must be shorter than the election timeout.
      */
-    private static final long PATIENCE_MILLIS = 200;
+    private static final long ROLLBACK_GRACE_MILLIS = 200;
 
     private final ClusterThreads threads;
-    private final TopologyTracker layout;
+    private final TopologyTracker topology;
     private final DiskMarks marks;
-    private final FailureDetector watch;
-    private final QuorumLeadershipCheck proofs;
+    private final FailureDetector failureDetector;
+    private final QuorumLeadershipCheck leadershipCheck;
     private final HeartbeatSender heartbeats;
-    private final TopologyPoller inquiry;
-    private final ReplicaReconciler keeper;
+    private final TopologyPoller topologyPoller;
+    private final ReplicaReconciler reconciler;
     private final AddressRecorder addresses;
     private final ObservedCluster view;
     private volatile boolean closed;
     /** Whether the last write of a disk mark failed. Used only on the disk thread. */
-    private boolean unmarked;
+    private boolean markFailed;
 
     /**
      * The components that this subsystem calls.
      *
      * @param control creates, changes and removes this node's Raft groups
      * @param router submits commands to the meta group
-     * @param owners receives the leaders that heartbeats report
-     * @param answers completes leadership checks; the callers' continuations run on it and may block it
+     * @param leaderListener receives the leaders that heartbeats report
+     * @param checkExecutor completes leadership checks; the callers' continuations run on it and may block it
      * @param clock receives the clock readings of other nodes
      */
-    public record Ports(
+    public record Dependencies(
             RaftGroupControl control,
             CommandRouter router,
-            LeaderListener owners,
-            Executor answers,
+            LeaderListener leaderListener,
+            Executor checkExecutor,
             LeaseClock clock) {}
 
     /**
      * The cluster components that exist before this subsystem.
      *
-     * @param entrance the service through which this node bootstrapped or joined the cluster
+     * @param bootstrap the service through which this node bootstrapped or joined the cluster
      */
-    public record Base(
+    public record ClusterComponents(
             NodeIdentity identity,
-            TopologyTracker layout,
+            TopologyTracker topology,
             PeerChannels channels,
-            BootstrapService entrance,
+            BootstrapService bootstrap,
             ClusterThreads threads) {}
 
-    public MembershipSubsystem(Base base, LocalState self, Ports ports, HeartbeatSettings settings) {
+    public MembershipSubsystem(
+            ClusterComponents base, LocalState self, Dependencies dependencies, HeartbeatSettings settings) {
         this.threads = base.threads;
-        this.layout = base.layout;
-        this.marks = base.entrance.marks();
-        this.watch = new FailureDetector(
+        this.topology = base.topology;
+        this.marks = base.bootstrap.marks();
+        this.failureDetector = new FailureDetector(
                 settings,
                 self.nanos(),
-                nodeId -> NodeEntry.nameOf(nodeId, base.layout.current().nodes()));
+                nodeId -> NodeEntry.nameOf(nodeId, base.topology.current().nodes()));
         FreshnessTracker freshness = new FreshnessTracker(self::position, self.nanos());
-        HeartbeatTransport wire = new DiskMarkTransport(
+        HeartbeatTransport transport = new DiskMarkTransport(
                 new GrpcHeartbeatTransport(base.channels, settings.timeout()),
                 marks,
-                base.entrance.oldDisks(),
-                base.layout::current,
-                CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS),
-                base.entrance::refuse);
-        base.channels.prefer(base.entrance.announced());
-        AddressClient addressClient = base.entrance.addressClient();
-        AddressAnnouncer announcer = new AddressAnnouncer(wire, addressClient, base.channels, base.entrance::refuse);
+                base.bootstrap.oldDisks(),
+                base.topology::current,
+                CompletableFuture.delayedExecutor(ROLLBACK_GRACE_MILLIS, TimeUnit.MILLISECONDS),
+                base.bootstrap::refuse);
+        base.channels.prefer(base.bootstrap.announced());
+        AddressClient addressClient = base.bootstrap.addressClient();
+        AddressAnnouncer announcer =
+                new AddressAnnouncer(transport, addressClient, base.channels, base.bootstrap::refuse);
         this.addresses = new AddressRecorder(
-                addressClient.self(), base.layout, ports.router, announcer::isAccepted, self.nanos());
-        SenderIdTransport named =
-                new SenderIdTransport(announcer, base.layout.current().clusterId(), self.selfId());
-        this.proofs = new QuorumLeadershipCheck(
+                addressClient.self(), base.topology, dependencies.router, announcer::isAccepted, self.nanos());
+        SenderIdTransport identifiedTransport =
+                new SenderIdTransport(announcer, base.topology.current().clusterId(), self.selfId());
+        this.leadershipCheck = new QuorumLeadershipCheck(
                 self,
-                named,
+                identifiedTransport,
                 threads.cluster(),
-                ports.answers,
-                (segment, proof) -> freshness.proven(segment, proof.asOfNanos()));
+                dependencies.checkExecutor,
+                (segment, confirmation) -> freshness.proven(segment, confirmation.asOfNanos()));
         this.heartbeats = new HeartbeatSender(
                 self,
-                base.layout,
-                named,
+                base.topology,
+                identifiedTransport,
                 settings,
                 threads.cluster(),
-                new HeartbeatSender.Sinks(proofs, watch, freshness, ports.owners, ports.clock));
-        this.inquiry = new TopologyPoller(self, base.layout, watch, base.entrance.wire(), base.entrance.announced());
-        this.keeper = new ReplicaReconciler(
+                new HeartbeatSender.Sinks(
+                        leadershipCheck, failureDetector, freshness, dependencies.leaderListener, dependencies.clock));
+        this.topologyPoller = new TopologyPoller(
+                self, base.topology, failureDetector, base.bootstrap.wire(), base.bootstrap.announced());
+        this.reconciler = new ReplicaReconciler(
                 self,
                 base.identity,
-                base.layout,
-                new ReplicaReconciler.Neighbours(watch, freshness),
-                ports.control,
-                ports.router);
-        this.view = new ObservedCluster(self, base.layout, watch, freshness);
-        base.entrance.serve(new ClusterPeerEndpoint.Running(
-                new HeartbeatResponder(self, base.layout, proofs, ports.owners, ports.clock),
-                new NodeReplacementHandler(self, base.layout, watch, base.entrance.wire(), ports.router),
-                watch,
+                base.topology,
+                new ReplicaReconciler.Neighbours(failureDetector, freshness),
+                dependencies.control,
+                dependencies.router);
+        this.view = new ObservedCluster(self, base.topology, failureDetector, freshness);
+        base.bootstrap.serve(new ClusterPeerEndpoint.Running(
+                new HeartbeatResponder(
+                        self, base.topology, leadershipCheck, dependencies.leaderListener, dependencies.clock),
+                new NodeReplacementHandler(
+                        self, base.topology, failureDetector, base.bootstrap.wire(), dependencies.router),
+                failureDetector,
                 base.channels));
     }
 
@@ -158,11 +164,11 @@ public final class MembershipSubsystem implements AutoCloseable {
      * and tries again at its next start.
      */
     public CompletableFuture<Void> start() {
-        threads.disk().every(MARK_MILLIS, this::mark);
+        threads.disk().every(DISK_MARK_INTERVAL_MILLIS, this::writeDiskMark);
         heartbeats.start();
-        return keeper.establish(threads.diskExecutor()).thenRun(() -> {
+        return reconciler.establish(threads.diskExecutor()).thenRun(() -> {
             if (!closed) {
-                threads.disk().every(LOOK_MILLIS, this::look);
+                threads.disk().every(POLL_INTERVAL_MILLIS, this::poll);
             }
         });
     }
@@ -171,24 +177,25 @@ public final class MembershipSubsystem implements AutoCloseable {
      * Writes the next disk mark. If that fails, the previous mark stays valid; other components stop the node if the
      * disk has failed.
      */
-    private void mark() {
+    private void writeDiskMark() {
         try {
-            marks.raise(layout.current().nodes().stream().map(NodeEntry::nodeId).toList());
-            unmarked = false;
+            marks.raise(
+                    topology.current().nodes().stream().map(NodeEntry::nodeId).toList());
+            markFailed = false;
         } catch (UncheckedIOException e) {
-            if (!unmarked) {
-                log.atWarn()
+            if (!markFailed) {
+                LOG.atWarn()
                         .setCause(e)
                         .log("Failed to write a disk mark; a rollback of this disk might go undetected");
             }
-            unmarked = true;
+            markFailed = true;
         }
     }
 
-    private void look() {
+    private void poll() {
         if (!closed) {
-            inquiry.look();
-            keeper.look();
+            topologyPoller.look();
+            reconciler.look();
             addresses.poll();
         }
     }
@@ -197,19 +204,19 @@ public final class MembershipSubsystem implements AutoCloseable {
         return view;
     }
 
-    public LeadershipCheck proof() {
-        return proofs;
+    public LeadershipCheck leadershipCheck() {
+        return leadershipCheck;
     }
 
     public PeerReports reports() {
-        return watch;
+        return failureDetector;
     }
 
     /** Returns the problems that keep this node from being ready, as messages for the operator. */
     public List<String> problems() {
-        List<String> all = new ArrayList<>(keeper.problems());
+        List<String> all = new ArrayList<>(reconciler.problems());
         addresses.problem().ifPresent(all::add);
-        if (!layout.recorded()) {
+        if (!topology.recorded()) {
             all.add("the cluster bootstrap is not committed yet; it needs a majority of the initial nodes");
         }
         return all;
@@ -217,7 +224,7 @@ public final class MembershipSubsystem implements AutoCloseable {
 
     /** Returns messages for the operator about conditions that do not affect readiness. */
     public List<String> warnings() {
-        return Stream.concat(keeper.warnings().stream(), addresses.warning().stream())
+        return Stream.concat(reconciler.warnings().stream(), addresses.warning().stream())
                 .toList();
     }
 
@@ -230,11 +237,12 @@ public final class MembershipSubsystem implements AutoCloseable {
         closed = true;
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         boolean running = threads.cluster().run(() -> {
-            proofs.stop();
+            leadershipCheck.stop();
             stopped.complete(null);
         });
         if (running) {
-            stopped.completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS).join();
+            stopped.completeOnTimeout(null, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
         }
         threads.stopCluster();
     }

@@ -64,19 +64,20 @@ import org.slf4j.LoggerFactory;
 public final class NexusNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NexusNode.class);
     private static final int PEER_THREADS = 3;
-    private static final long ASSEMBLY_SECONDS = 20;
+    private static final long STARTUP_TIMEOUT_SECONDS = 20;
 
     private final NodeSetup setup;
     private final String version;
     private final FatalHandler fatal;
     private final Meters meters;
-    private final ExecutorService assembly = Threads.daemons("nexus-startup").fixedPool(1);
+    private final ExecutorService startupExecutor =
+            Threads.daemons("nexus-startup").fixedPool(1);
     private final ExecutorService peerCalls = Threads.daemons("peer-calls").fixedPool(PEER_THREADS);
     /** The components that {@link #start} has opened, except the endpoints, which must close first. */
-    private final ShutdownSequence opened = new ShutdownSequence();
+    private final ShutdownSequence components = new ShutdownSequence();
 
     private @Nullable NodeReadiness readiness;
-    private volatile @Nullable RecordScrubber scrub;
+    private volatile @Nullable RecordScrubber recordScrubber;
     private volatile @Nullable Endpoints endpoints;
     private volatile @Nullable RunningNode running;
     private volatile boolean closing;
@@ -91,7 +92,7 @@ public final class NexusNode implements AutoCloseable {
     public NexusNode(NodeConfig config, String version, String machineName, FatalHandler fatal) {
         this.setup = new NodeSetup(config, machineName);
         this.version = version;
-        this.fatal = (what, cause) -> end(fatal, what, cause);
+        this.fatal = (message, cause) -> handleFatal(fatal, message, cause);
         this.meters = new Meters(MetricNames.base()
                 .with(ConsensusMetrics.HELP)
                 .with(FeedMetrics.HELP)
@@ -113,39 +114,41 @@ public final class NexusNode implements AutoCloseable {
     public void start() throws IOException {
         ProcessMetrics.register(meters);
         DataDirectory directory = setup.directory();
-        NodeIdentity identity = opened.register(directory.open(setup.hardSettings(), setup.addresses()));
+        NodeIdentity identity = components.register(directory.open(setup.immutableSettings(), setup.addresses()));
         HostPort raft = setup.raftListen();
         RaftPort.requireFree(raft.isWildcard() ? "0.0.0.0" : raft.host(), raft.port());
-        NodeStore store = opened.register(RocksNodeStore.open(
+        NodeStore store = components.register(RocksNodeStore.open(
                 directory.store(),
                 new NexusIndexRule(),
                 setup.storeOptions(),
                 failure -> fatal.fatal("The store could not be synced to disk.", failure)));
-        StorePoolDirectory pools = new StorePoolDirectory(store, setup.segmentsMax());
+        StorePoolDirectory pools = new StorePoolDirectory(store, setup.maxSegments());
         pools.start();
-        StartupGate ports = new StartupGate(
+        StartupGate gate = new StartupGate(
                 setup.self(identity.nodeId()),
                 setup.segments(),
-                setup.hardSettings().virtualNodes());
-        Records records = opened.register(openRecords(directory, identity, ports.clockAtHand(InstantSource.system())));
-        scrub = opened.register(new RecordScrubber(
+                setup.immutableSettings().virtualNodes());
+        Records records =
+                components.register(openRecords(directory, identity, gate.clockWithFallback(InstantSource.system())));
+        recordScrubber = components.register(new RecordScrubber(
                 records,
                 new RecordMetrics(meters),
                 setup.config().clset().scrubInterval(),
                 failure -> fatal.fatal("The record store failed during a scrub.", failure)));
-        scrub.start();
-        ClusterThreads threads = opened.register(new ClusterThreads());
+        recordScrubber.start();
+        ClusterThreads threads = components.register(new ClusterThreads());
         DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
-        BootstrapService entrance = opened.register(new BootstrapService(identity, setup.terms(), threads, marks));
-        entrance.order(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
-        entrance.guard(() -> PersistedTerms.read(directory.raft()));
-        entrance.outdated().thenAccept(this::refuse);
+        BootstrapService bootstrap =
+                components.register(new BootstrapService(identity, setup.bootstrapConfig(), threads, marks));
+        bootstrap.order(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
+        bootstrap.guard(() -> PersistedTerms.read(directory.raft()));
+        bootstrap.outdated().thenAccept(this::failStartup);
         WatchHub changes = new WatchHub(setup.segments() + 1, store, pools, setup.watchWindowBytes());
         changes.start();
-        List<Subtree> plugged = RecordSubtrees.of(records);
-        Watches watches = opened.register(
-                new Watches(new Watches.Sources(changes, ports.cluster(), plugged), setup.watchersMax(), meters));
-        AuditEndpoint audits = opened.register(new AuditEndpoint());
+        List<Subtree> recordSubtrees = RecordSubtrees.of(records);
+        Watches watches = components.register(
+                new Watches(new Watches.Sources(changes, gate.cluster(), recordSubtrees), setup.maxWatchers(), meters));
+        AuditEndpoint audits = components.register(new AuditEndpoint());
         NodeBase base = new NodeBase(
                 setup,
                 identity,
@@ -153,31 +156,34 @@ public final class NexusNode implements AutoCloseable {
                 pools,
                 records,
                 changes,
-                plugged,
+                recordSubtrees,
                 watches,
                 audits,
-                entrance,
+                bootstrap,
                 threads,
                 meters,
-                opened.register(new RecoveryEndpoint(new RecoveryFiles(directory.recovery()))));
+                components.register(new RecoveryEndpoint(new RecoveryFiles(directory.recovery()))));
         NodeReadiness ready = new NodeReadiness(
-                ports, records.freshness()::complete, entrance::reasons, this::problems, this::warnings);
+                gate, records.freshness()::complete, bootstrap::reasons, this::problems, this::warnings);
         readiness = ready;
-        PeerServer peerServer = opened.register(new PeerServer(
-                setup.peerListen(), identity, List.of(entrance.service(), entrance.addressService()), peerCalls));
+        PeerServer peerServer = components.register(new PeerServer(
+                setup.peerListen(), identity, List.of(bootstrap.service(), bootstrap.addressService()), peerCalls));
         peerServer.start();
-        Endpoints faces = new Endpoints(base, ports, ready, version);
-        endpoints = faces;
-        faces.start();
+        Endpoints servers = new Endpoints(base, gate, ready, version);
+        endpoints = servers;
+        servers.start();
         LOG.atInfo()
                 .addKeyValue("node", identity.nodeId())
                 .addKeyValue("data", directory.root())
                 .addKeyValue("grpc", setup.addresses().grpcAddr())
                 .addKeyValue("http", setup.addresses().httpAddr())
                 .log("Listening");
-        entrance.start();
-        entrance.inForce()
-                .whenCompleteAsync((plan, failure) -> enter(base, ports, peerServer, plan, failure), assembly);
+        bootstrap.start();
+        bootstrap
+                .inForce()
+                .whenCompleteAsync(
+                        (topology, failure) -> startInCluster(base, gate, peerServer, topology, failure),
+                        startupExecutor);
     }
 
     private Records openRecords(DataDirectory directory, NodeIdentity identity, InstantSource time) {
@@ -194,12 +200,12 @@ public final class NexusNode implements AutoCloseable {
     }
 
     /** Calls the fatal handler. Any failure may be due to a full disk, so lost votes are restored first. */
-    private void end(FatalHandler ending, String what, Throwable cause) {
+    private void handleFatal(FatalHandler handler, String message, Throwable cause) {
         RunningNode node = running;
         if (node != null) {
-            node.keepVotes();
+            node.restoreVotes();
         }
-        ending.fatal(what, cause);
+        handler.fatal(message, cause);
     }
 
     /** Returns whether this node is ready to serve all requests, as {@code /ready} reports it. */
@@ -208,52 +214,52 @@ public final class NexusNode implements AutoCloseable {
         return ready != null && ready.ready();
     }
 
-    private void enter(
+    private void startInCluster(
             NodeBase base,
-            StartupGate ports,
+            StartupGate gate,
             PeerServer peerServer,
-            @Nullable ClusterPlan plan,
+            @Nullable ClusterPlan topology,
             @Nullable Throwable failure) {
         if (closing) {
             return;
         }
         if (failure instanceof DataDirectoryException) {
-            refuse(failure);
+            failStartup(failure);
             return;
         }
         if (failure instanceof JoinRefusedException) {
             fatal.fatal("The cluster refused to admit this node: " + failure.getMessage() + '.', failure);
             return;
         }
-        if (plan == null) {
+        if (topology == null) {
             fatal.fatal(
                     "The node could not save its cluster membership to disk.",
                     failure == null ? new IllegalStateException("Bootstrap completed without a topology") : failure);
             return;
         }
         try {
-            RunningNode node = new RunningNode(base, plan, fatal);
+            RunningNode node = new RunningNode(base, topology, fatal);
             running = node;
-            node.start(ports, peerServer);
-            Endpoints faces = endpoints;
-            if (faces != null) {
-                faces.serving();
+            node.start(gate, peerServer);
+            Endpoints servers = endpoints;
+            if (servers != null) {
+                servers.markServing();
             }
         } catch (IOException | RuntimeException e) {
             fatal.fatal("The node could not start its Raft groups.", e);
         }
     }
 
-    private void refuse(Throwable why) {
-        fatal.fatal(String.valueOf(why.getMessage()), why);
+    private void failStartup(Throwable cause) {
+        fatal.fatal(String.valueOf(cause.getMessage()), cause);
     }
 
     private List<String> warnings() {
         RunningNode node = running;
-        RecordScrubber reader = scrub;
+        RecordScrubber scrubber = recordScrubber;
         return Stream.concat(
                         node == null ? Stream.empty() : node.warnings().stream(),
-                        reader == null ? Stream.empty() : reader.warnings().stream())
+                        scrubber == null ? Stream.empty() : scrubber.warnings().stream())
                 .toList();
     }
 
@@ -275,28 +281,28 @@ public final class NexusNode implements AutoCloseable {
         LOG.atInfo().log("Stopping");
         NodeReadiness ready = readiness;
         if (ready != null) {
-            ready.stopping();
+            ready.markStopping();
         }
-        awaitAssembly();
-        Endpoints faces = endpoints;
+        awaitStartup();
+        Endpoints servers = endpoints;
         RunningNode node = running;
-        if (faces != null) {
-            faces.drain();
+        if (servers != null) {
+            servers.drain();
         }
         if (node != null) {
-            node.handOver();
+            node.transferLeadership();
         }
-        ShutdownSequence.closeInOrder(faces, node, opened, peerCalls::shutdown);
+        ShutdownSequence.closeInOrder(servers, node, components, peerCalls::shutdown);
         LOG.atInfo().log("Stopped");
     }
 
     /**
      * Waits until a start of the Raft groups that is in progress has finished, because only then can they be closed.
      */
-    private void awaitAssembly() {
-        assembly.shutdown();
+    private void awaitStartup() {
+        startupExecutor.shutdown();
         try {
-            if (!assembly.awaitTermination(ASSEMBLY_SECONDS, TimeUnit.SECONDS)) {
+            if (!startupExecutor.awaitTermination(STARTUP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 LOG.atWarn().log("Timed out waiting for the Raft groups to start before shutdown");
             }
         } catch (InterruptedException e) {

@@ -17,7 +17,7 @@ import java.util.List;
 /**
  * The components that a node creates before it joins a cluster, and keeps until it shuts down.
  *
- * @param plugged key space subtrees in addition to the built-in ones
+ * @param extraSubtrees key space subtrees in addition to the built-in ones
  */
 record NodeBase(
         NodeSetup setup,
@@ -26,10 +26,10 @@ record NodeBase(
         StorePoolDirectory pools,
         Records records,
         WatchHub changes,
-        List<Subtree> plugged,
+        List<Subtree> extraSubtrees,
         Watches watches,
         AuditEndpoint audits,
-        BootstrapService entrance,
+        BootstrapService bootstrap,
         ClusterThreads threads,
         Meters meters,
         RecoveryEndpoint recovery) {}

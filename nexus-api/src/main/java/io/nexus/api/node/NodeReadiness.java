@@ -19,45 +19,45 @@ import java.util.function.Supplier;
  * it.
  */
 final class NodeReadiness implements Readiness {
-    private final StartupGate ports;
+    private final StartupGate gate;
     private final ClusterView cluster;
     private final RaftGroupView groups;
-    private final BooleanSupplier records;
-    private final Supplier<List<String>> entrance;
-    private final Supplier<List<String>> membership;
+    private final BooleanSupplier recordsCaughtUp;
+    private final Supplier<List<String>> bootstrapReasons;
+    private final Supplier<List<String>> membershipProblems;
     private final Supplier<List<String>> warnings;
-    private final BitSet levelOnce = new BitSet();
+    private final BitSet caughtUpOnce = new BitSet();
     private volatile boolean stopping;
 
     /**
      * Creates the check.
      *
-     * @param records returns false until the records of the other nodes have arrived
-     * @param entrance supplies the reasons why the node has not joined a cluster yet
-     * @param membership supplies the problems of a node that has joined
+     * @param recordsCaughtUp returns false until the records of the other nodes have arrived
+     * @param bootstrapReasons supplies the reasons why the node has not joined a cluster yet
+     * @param membershipProblems supplies the problems of a node that has joined
      */
     NodeReadiness(
-            StartupGate ports,
-            BooleanSupplier records,
-            Supplier<List<String>> entrance,
-            Supplier<List<String>> membership,
+            StartupGate gate,
+            BooleanSupplier recordsCaughtUp,
+            Supplier<List<String>> bootstrapReasons,
+            Supplier<List<String>> membershipProblems,
             Supplier<List<String>> warnings) {
-        this.ports = ports;
-        this.cluster = ports.cluster();
-        this.groups = ports.groups();
-        this.records = records;
-        this.entrance = entrance;
-        this.membership = membership;
+        this.gate = gate;
+        this.cluster = gate.cluster();
+        this.groups = gate.groups();
+        this.recordsCaughtUp = recordsCaughtUp;
+        this.bootstrapReasons = bootstrapReasons;
+        this.membershipProblems = membershipProblems;
         this.warnings = warnings;
     }
 
-    void stopping() {
+    void markStopping() {
         stopping = true;
     }
 
     @Override
     public boolean serves() {
-        return ports.isOpen();
+        return gate.isOpen();
     }
 
     @Override
@@ -75,16 +75,16 @@ final class NodeReadiness implements Readiness {
         if (stopping) {
             return List.of("this node is stopping");
         }
-        if (!ports.isOpen()) {
-            List<String> waiting = entrance.get();
+        if (!gate.isOpen()) {
+            List<String> waiting = bootstrapReasons.get();
             return waiting.isEmpty() ? List.of("this node is starting its Raft groups") : waiting;
         }
-        List<String> reasons = new ArrayList<>(membership.get());
-        List<Integer> missing = notLevelYet();
+        List<String> reasons = new ArrayList<>(membershipProblems.get());
+        List<Integer> missing = segmentsNotCaughtUp();
         if (!missing.isEmpty()) {
             reasons.add("segments " + missing + " have not caught up with their leaders yet (0 is the meta group)");
         }
-        if (!records.getAsBoolean()) {
+        if (!recordsCaughtUp.getAsBoolean()) {
             reasons.add("records (subscribers, sessions, devices) of other nodes have not arrived yet");
         }
         for (int segment = 0; segment < cluster.plan().groupCount(); segment++) {
@@ -95,13 +95,13 @@ final class NodeReadiness implements Readiness {
         return reasons;
     }
 
-    private synchronized List<Integer> notLevelYet() {
-        ClusterPlan plan = cluster.plan();
-        plan.groups()
-                .filter(segment -> !levelOnce.get(segment) && cluster.stalenessMillis(segment) >= 0)
-                .forEach(levelOnce::set);
-        return plan.groups()
-                .filter(segment -> !levelOnce.get(segment) && !plan.isLone(segment))
+    private synchronized List<Integer> segmentsNotCaughtUp() {
+        ClusterPlan topology = cluster.plan();
+        topology.groups()
+                .filter(segment -> !caughtUpOnce.get(segment) && cluster.stalenessMillis(segment) >= 0)
+                .forEach(caughtUpOnce::set);
+        return topology.groups()
+                .filter(segment -> !caughtUpOnce.get(segment) && !topology.isLone(segment))
                 .boxed()
                 .toList();
     }

@@ -32,11 +32,11 @@ record NodeSetup(NodeConfig config, String machineName) {
     }
 
     /** Returns the largest possible number of segments, including single-replica segments. */
-    int segmentsMax() {
+    int maxSegments() {
         return ClusterPlan.streamsMax(segments()) - 1;
     }
 
-    ImmutableSettings hardSettings() {
+    ImmutableSettings immutableSettings() {
         return new ImmutableSettings(
                 null,
                 segments(),
@@ -54,11 +54,11 @@ record NodeSetup(NodeConfig config, String machineName) {
                 advertised(config.api().httpAddr()));
     }
 
-    BootstrapConfig terms() {
+    BootstrapConfig bootstrapConfig() {
         NodeAddresses self = addresses();
         PeerAddresses peers = config.peerAddresses(machineName);
         int members = Math.min(config.hashring().replication(), peers.all().size());
-        return new BootstrapConfig(self, peers, hardSettings(), members);
+        return new BootstrapConfig(self, peers, immutableSettings(), members);
     }
 
     NodeEntry self(String nodeId) {
@@ -68,7 +68,7 @@ record NodeSetup(NodeConfig config, String machineName) {
 
     StoreOptions storeOptions() {
         StoreMemory memory = storeMemory();
-        return options(memory.cache(), memory.unflushed(), StoreOptions.DEFAULT.backgroundJobs());
+        return options(memory.cache(), memory.memtables(), StoreOptions.DEFAULT.backgroundJobs());
     }
 
     StoreOptions recordStoreOptions() {
@@ -116,7 +116,7 @@ record NodeSetup(NodeConfig config, String machineName) {
                 config.limits().requestTimeout());
     }
 
-    int watchersMax() {
+    int maxWatchers() {
         return config.limits().watchers();
     }
 
@@ -124,8 +124,8 @@ record NodeSetup(NodeConfig config, String machineName) {
         return config.limits().watchWindowBytes();
     }
 
-    RaftSubsystem.Bounds bounds() {
-        return new RaftSubsystem.Bounds(
+    RaftSubsystem.Limits raftLimits() {
+        return new RaftSubsystem.Limits(
                 config.limits().queueCommands(),
                 config.snapshots().logBytes(),
                 config.snapshots().interval());

@@ -55,43 +55,44 @@ import org.slf4j.LoggerFactory;
  * Assembles and runs the Raft components of a node: the Raft groups, batching, routing, failover and periodic
  * maintenance.
  *
- * <p>Call {@link #start} first. To shut down, call {@link #handOver} while the node still serves requests, then
+ * <p>Call {@link #start} first. To shut down, call {@link #transferLeadership} while the node still serves requests, then
  * {@link #close}. The store must stay open until {@code close} has returned.
  */
 public final class RaftSubsystem implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftSubsystem.class);
-    private static final Duration SWEEP = Duration.ofMillis(20);
-    private static final Duration CHECK = Duration.ofMillis(100);
-    private static final Duration SUPERVISE = Duration.ofSeconds(1);
-    private static final Duration DRAIN = Duration.ofSeconds(2);
-    private static final Duration HAND_OVER = Duration.ofSeconds(3);
-    private static final Duration KEEP_VOTES = Duration.ofSeconds(2);
+    private static final Duration SWEEP_INTERVAL = Duration.ofMillis(20);
+    private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofMillis(100);
+    private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration VOTE_RESTORE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RaftTuning tuning;
-    private final Supplier<@Nullable ClusterPlan> planned;
+    private final Supplier<@Nullable ClusterPlan> topologySource;
     private final RatisGroups groups;
     private final SegmentBatchers batchers;
     private final ForwardLinks links;
-    private final ForwardEndpoint endpoint;
-    private final PauseGuard pauses;
+    private final ForwardEndpoint forwardEndpoint;
+    private final PauseGuard pauseGuard;
     private final LeaderCommandRouter router;
-    private final LeaderBalancer leadership;
-    private final FastFailover succession;
-    private final ExpiryScheduler housekeeping;
+    private final LeaderBalancer balancer;
+    private final FastFailover failover;
+    private final ExpiryScheduler expiry;
     private final SnapshotScheduler snapshots;
     private final GroupSupervisor supervisor;
     private final RatisSamples samples;
-    private final VoteGuard votes;
+    private final VoteGuard voteGuard;
     private final FatalHandler fatal;
     private final ExecutorService forwarder = Threads.daemons("forwarder").fixedPool(1);
     /** Handles deadlines and detects process pauses, so its tasks must never block. */
-    private final ScheduledExecutorService pulse =
+    private final ScheduledExecutorService timeoutTimer =
             Threads.daemons("raft-timeouts").scheduler();
 
-    private final ScheduledExecutorService care =
+    private final ScheduledExecutorService maintenanceTimer =
             Threads.daemons("raft-maintenance").scheduler();
-    private final ScheduledExecutorService files = Threads.daemons("raft-files").scheduler();
-    private final ScheduledExecutorService visits =
+    private final ScheduledExecutorService fileTimer =
+            Threads.daemons("raft-files").scheduler();
+    private final ScheduledExecutorService warmupTimer =
             Threads.daemons("raft-election-warmup").scheduler();
     private boolean started;
     private boolean closed;
@@ -100,24 +101,24 @@ public final class RaftSubsystem implements AutoCloseable {
      * The components that this subsystem calls.
      *
      * @param machines creates the state machines
-     * @param steps receives each change set of a Raft group, in order, on the group's updater thread
-     * @param plan supplies the current topology, or null while it is unknown
+     * @param changeListener receives each change set of a Raft group, in order, on the group's updater thread
+     * @param topology supplies the current topology, or null while it is unknown
      * @param alive returns whether a node responds to this node's heartbeats
      * @param mayLead returns false for a drained node
-     * @param fatal ends the process; must call {@link #keepVotes} first
-     * @param stamps supplies the timestamps of the entries that this node proposes
+     * @param fatal ends the process; must call {@link #restoreVotes} first
+     * @param timestamps supplies the timestamps of the entries that this node proposes
      * @param random generates the ids of internal commands and the retry jitter; must be thread-safe
      */
-    public record Collaborators(
+    public record Dependencies(
             StateMachineFactory machines,
-            StepListener steps,
+            StepListener changeListener,
             Peers peers,
-            Supplier<@Nullable ClusterPlan> plan,
+            Supplier<@Nullable ClusterPlan> topology,
             Predicate<String> alive,
             Predicate<String> mayLead,
             Meters meters,
             FatalHandler fatal,
-            TimestampSource stamps,
+            TimestampSource timestamps,
             RandomGenerator random) {}
 
     /**
@@ -127,46 +128,61 @@ public final class RaftSubsystem implements AutoCloseable {
      * @param snapshotLogBytes the log growth after which a Raft group takes a snapshot
      * @param snapshotInterval the time after which a Raft group with any new entries takes a snapshot
      */
-    public record Bounds(int queueCommands, long snapshotLogBytes, Duration snapshotInterval) {}
+    public record Limits(int queueCommands, long snapshotLogBytes, Duration snapshotInterval) {}
 
-    public RaftSubsystem(RaftSetup setup, Collaborators with, Bounds bounds) {
-        this(setup, with, RaftTuning.within(bounds));
+    public RaftSubsystem(RaftSetup setup, Dependencies dependencies, Limits limits) {
+        this(setup, dependencies, RaftTuning.withLimits(limits));
     }
 
-    public RaftSubsystem(RaftSetup setup, Collaborators with, RaftTuning tuning) {
+    public RaftSubsystem(RaftSetup setup, Dependencies dependencies, RaftTuning tuning) {
         this.tuning = tuning;
-        this.planned = with.plan;
-        ConsensusMetrics metrics = new ConsensusMetrics(with.meters);
+        this.topologySource = dependencies.topology;
+        ConsensusMetrics metrics = new ConsensusMetrics(dependencies.meters);
         String clusterId = setup.clusterId().toString();
         LeaderHints hints = new LeaderHints();
-        batchers = new SegmentBatchers(with.stamps, tuning.batching(), metrics);
-        fatal = with.fatal;
-        GroupEventDispatcher events = new GroupEventDispatcher(with.steps, batchers::wake, this::stopped, fatal);
-        groups =
-                new RatisGroups(setup, with.machines, events, hints, with.peers, this::opened, this::gone, this::ended);
-        succession = new FastFailover(groups, with.peers, segment -> seats(with.plan, segment), with.mayLead, metrics);
-        votes = new VoteGuard(new RaftGroupDirectory(setup.directory(), setup.clusterId()), groups::hosted);
-        links = new ForwardLinks(with.peers, clusterId, forwarder, tuning.forwarding(), metrics);
-        pauses = new PauseGuard(PauseGuard.Limits.DEFAULT, metrics);
-        endpoint = new ForwardEndpoint(clusterId, batchers, forwarder, pauses, metrics);
+        batchers = new SegmentBatchers(dependencies.timestamps, tuning.batching(), metrics);
+        fatal = dependencies.fatal;
+        GroupEventDispatcher events =
+                new GroupEventDispatcher(dependencies.changeListener, batchers::wake, this::onGroupStopped, fatal);
+        groups = new RatisGroups(
+                setup,
+                dependencies.machines,
+                events,
+                hints,
+                dependencies.peers,
+                this::onGroupOpened,
+                this::onGroupClosed,
+                this::onConnectionClosed);
+        failover = new FastFailover(
+                groups,
+                dependencies.peers,
+                segment -> assignedNodes(dependencies.topology, segment),
+                dependencies.mayLead,
+                metrics);
+        voteGuard = new VoteGuard(new RaftGroupDirectory(setup.directory(), setup.clusterId()), groups::hosted);
+        links = new ForwardLinks(dependencies.peers, clusterId, forwarder, tuning.forwarding(), metrics);
+        pauseGuard = new PauseGuard(PauseGuard.Limits.DEFAULT, metrics);
+        forwardEndpoint = new ForwardEndpoint(clusterId, batchers, forwarder, pauseGuard, metrics);
         LeaderCommandRouter.Routes routes = new LeaderCommandRouter.Routes(
                 setup.nodeId(),
                 groups,
                 hints,
-                segment -> others(with.plan, setup.nodeId(), segment),
+                segment -> otherAssignedNodes(dependencies.topology, setup.nodeId(), segment),
                 batchers,
                 links,
-                pauses);
-        RoutingProblems problems =
-                new RoutingProblems(nodeId -> name(with.peers, nodeId), segment -> onlyNode(with.plan, segment));
-        router = new LeaderCommandRouter(routes, problems, metrics, tuning.routing(), with.random);
+                pauseGuard);
+        RoutingProblems problems = new RoutingProblems(
+                nodeId -> name(dependencies.peers, nodeId), segment -> onlyNode(dependencies.topology, segment));
+        router = new LeaderCommandRouter(routes, problems, metrics, tuning.routing(), dependencies.random);
         router.clusterLevel(this::featureLevel);
-        metrics.watchDedupWindows(groups::hosted, with.stamps);
-        leadership = new LeaderBalancer(groups, with.plan, with.alive, with.mayLead, tuning.leadership(), metrics);
-        housekeeping = new ExpiryScheduler(groups, batchers, with.stamps, with.random, tuning.housekeeping(), metrics);
+        metrics.registerDedupWindows(groups::hosted, dependencies.timestamps);
+        balancer = new LeaderBalancer(
+                groups, dependencies.topology, dependencies.alive, dependencies.mayLead, tuning.leadership(), metrics);
+        expiry = new ExpiryScheduler(
+                groups, batchers, dependencies.timestamps, dependencies.random, tuning.expiry(), metrics);
         snapshots = new SnapshotScheduler(groups, tuning.snapshots(), metrics);
-        supervisor = new GroupSupervisor(groups, with.plan, fatal, metrics);
-        samples = new RatisSamples(setup.nodeId(), with.meters);
+        supervisor = new GroupSupervisor(groups, dependencies.topology, fatal, metrics);
+        samples = new RatisSamples(setup.nodeId(), dependencies.meters);
     }
 
     /** Starts Ratis with every Raft group on disk, and blocks until they run. Commands may be submitted afterwards. */
@@ -174,27 +190,27 @@ public final class RaftSubsystem implements AutoCloseable {
         samples.register();
         groups.start();
         started = true;
-        every(pulse, SWEEP, () -> {
-            pauses.beat(System.nanoTime());
+        every(timeoutTimer, SWEEP_INTERVAL, () -> {
+            pauseGuard.tick(System.nanoTime());
             router.sweep(System.nanoTime());
         });
-        every(pulse, CHECK, () -> {
-            batchers.expire(System.nanoTime());
+        every(timeoutTimer, TIMEOUT_CHECK_INTERVAL, () -> {
+            batchers.tick(System.nanoTime());
             links.check(System.nanoTime());
         });
-        every(pulse, SUPERVISE, () -> {
-            ClusterPlan plan = planned.get();
-            router.look(plan == null ? 0 : plan.groupCount() - 1, System.nanoTime());
+        every(timeoutTimer, MAINTENANCE_INTERVAL, () -> {
+            ClusterPlan topology = topologySource.get();
+            router.detectOutages(topology == null ? 0 : topology.groupCount() - 1, System.nanoTime());
         });
-        every(care, SUPERVISE, () -> {
+        every(maintenanceTimer, MAINTENANCE_INTERVAL, () -> {
             supervisor.round(System.nanoTime());
-            leadership.round(System.nanoTime());
+            balancer.round(System.nanoTime());
         });
-        keepHouse();
-        ElectionWarmup acquaintance = new ElectionWarmup(groups::hosted);
-        every(visits, SUPERVISE, acquaintance::round);
-        every(files, SUPERVISE, this::checkVotes);
-        every(files, tuning.snapshots().every(), () -> snapshots.round(System.nanoTime()));
+        runExpiryRound();
+        ElectionWarmup warmup = new ElectionWarmup(groups::hosted);
+        every(warmupTimer, MAINTENANCE_INTERVAL, warmup::round);
+        every(fileTimer, MAINTENANCE_INTERVAL, this::checkVotes);
+        every(fileTimer, tuning.snapshots().checkInterval(), () -> snapshots.round(System.nanoTime()));
     }
 
     /** Returns the Raft groups of this node, for reading their state and for changing them. */
@@ -207,12 +223,12 @@ public final class RaftSubsystem implements AutoCloseable {
      *
      * @return false if this node has no voting replica of the segment, in which case nothing happens
      */
-    public boolean renew(int segment) {
+    public boolean refetch(int segment) {
         HostedGroup group = groups.hosted(segment);
         if (group == null) {
             return false;
         }
-        group.machine().renew();
+        group.machine().refetch();
         return true;
     }
 
@@ -231,12 +247,12 @@ public final class RaftSubsystem implements AutoCloseable {
      *
      * @return false if this node has no voting replica of the segment, in which case nothing happens
      */
-    public boolean condemn(int segment, String because) {
+    public boolean stopReplica(int segment, String reason) {
         HostedGroup group = groups.hosted(segment);
         if (group == null) {
             return false;
         }
-        group.machine().condemn(because);
+        group.machine().condemn(reason);
         return true;
     }
 
@@ -245,31 +261,31 @@ public final class RaftSubsystem implements AutoCloseable {
     }
 
     private int featureLevel() {
-        ClusterPlan plan = planned.get();
-        return plan == null ? FeatureLevel.BASE : Math.max(FeatureLevel.BASE, plan.featureLevel());
+        ClusterPlan topology = topologySource.get();
+        return topology == null ? FeatureLevel.BASE : Math.max(FeatureLevel.BASE, topology.featureLevel());
     }
 
     /** Returns the peer-port service that receives forwarded commands. */
-    public ForwardEndpoint endpoint() {
-        return endpoint;
+    public ForwardEndpoint forwardEndpoint() {
+        return forwardEndpoint;
     }
 
     /** Returns the peer-port service through which replicas agree that a leader has died. */
-    public BindableService succession() {
-        return succession;
+    public BindableService failoverEndpoint() {
+        return failover;
     }
 
     /**
      * Prepares for shutdown. It refuses new commands from this node's clients, waits up to two seconds for pending
      * ones, and transfers all leaderships, which takes up to three seconds. Forwarded commands are still served.
      */
-    public void handOver() {
+    public void transferLeadership() {
         router.stop();
         if (!started) {
             return;
         }
-        drain(DRAIN);
-        leadership.handOver(HAND_OVER);
+        drain(DRAIN_TIMEOUT);
+        balancer.transferAll(TRANSFER_TIMEOUT);
         drain(Duration.ofMillis(500));
     }
 
@@ -282,29 +298,29 @@ public final class RaftSubsystem implements AutoCloseable {
         closed = true;
         ShutdownSequence.closeInOrder(
                 router::stop,
-                files::shutdownNow,
-                visits::shutdownNow,
+                fileTimer::shutdownNow,
+                warmupTimer::shutdownNow,
                 links,
-                succession,
+                failover,
                 groups,
-                this::keepVotes,
+                this::restoreVotes,
                 batchers,
                 router::close,
-                pulse::shutdownNow,
-                care::shutdownNow,
+                timeoutTimer::shutdownNow,
+                maintenanceTimer::shutdownNow,
                 forwarder::shutdown);
     }
 
     /** Runs one expiry round, and schedules the next after the delay that the round returns. */
-    private void keepHouse() {
-        Duration next = tuning.housekeeping().calm();
+    private void runExpiryRound() {
+        Duration next = tuning.expiry().idleInterval();
         try {
-            next = housekeeping.round(System.nanoTime());
+            next = expiry.round(System.nanoTime());
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("Lease expiry round failed; retrying");
         } finally {
-            if (!care.isShutdown()) {
-                var unused = care.schedule(this::keepHouse, next.toNanos(), TimeUnit.NANOSECONDS);
+            if (!maintenanceTimer.isShutdown()) {
+                var unused = maintenanceTimer.schedule(this::runExpiryRound, next.toNanos(), TimeUnit.NANOSECONDS);
             }
         }
     }
@@ -314,7 +330,7 @@ public final class RaftSubsystem implements AutoCloseable {
     }
 
     private void checkVotes() {
-        if (votes.lost()) {
+        if (voteGuard.checkForLostVotes()) {
             fatal.fatal(
                     "The disk is full, so a Raft vote could not be written.",
                     new IOException("No space left for raft-meta"));
@@ -325,50 +341,53 @@ public final class RaftSubsystem implements AutoCloseable {
      * Restores the votes that a full disk has erased. Must be called before the process exits after any failure;
      * {@link #close} calls it too. Thread-safe. Blocks for at most two seconds.
      */
-    public void keepVotes() {
-        votes.keep(KEEP_VOTES);
+    public void restoreVotes() {
+        voteGuard.restore(VOTE_RESTORE_TIMEOUT);
     }
 
-    private void drain(Duration atMost) {
-        long end = System.nanoTime() + atMost.toNanos();
+    private void drain(Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
         while (router.pending() > 0 && System.nanoTime() - end < 0) {
-            LockSupport.parkNanos(SWEEP.toNanos());
+            LockSupport.parkNanos(SWEEP_INTERVAL.toNanos());
         }
     }
 
-    private void opened(HostedGroup group) {
+    private void onGroupOpened(HostedGroup group) {
         batchers.open(group.segment(), new RatisGroupLog(group, groups.ids()));
     }
 
-    private void gone(HostedGroup group) {
+    private void onGroupClosed(HostedGroup group) {
         batchers.close(group.segment());
     }
 
-    private void ended(String nodeId) {
-        succession.ended(nodeId);
+    private void onConnectionClosed(String nodeId) {
+        failover.connectionClosed(nodeId);
     }
 
-    private void stopped(int segment, Throwable cause) {
-        groups.stopped(segment, String.valueOf(cause.getMessage()));
+    private void onGroupStopped(int segment, Throwable cause) {
+        groups.markStopped(segment, String.valueOf(cause.getMessage()));
         LOG.atError()
                 .addKeyValue("segment", segment)
                 .setCause(cause)
                 .log("Raft group stopped on this node; the other replicas continue without it");
     }
 
-    private static List<String> seats(Supplier<@Nullable ClusterPlan> plan, int segment) {
-        ClusterPlan current = plan.get();
+    private static List<String> assignedNodes(Supplier<@Nullable ClusterPlan> topology, int segment) {
+        ClusterPlan current = topology.get();
         return current == null || segment >= current.seats().size()
                 ? List.of()
                 : current.seats().get(segment);
     }
 
-    private static List<String> others(Supplier<@Nullable ClusterPlan> plan, String selfId, int segment) {
-        return seats(plan, segment).stream().filter(id -> !id.equals(selfId)).toList();
+    private static List<String> otherAssignedNodes(
+            Supplier<@Nullable ClusterPlan> topology, String selfId, int segment) {
+        return assignedNodes(topology, segment).stream()
+                .filter(id -> !id.equals(selfId))
+                .toList();
     }
 
-    private static @Nullable String onlyNode(Supplier<@Nullable ClusterPlan> plan, int segment) {
-        ClusterPlan current = plan.get();
+    private static @Nullable String onlyNode(Supplier<@Nullable ClusterPlan> topology, int segment) {
+        ClusterPlan current = topology.get();
         return current != null && current.has(segment) && current.isLone(segment)
                 ? current.seats().get(segment).get(0)
                 : null;

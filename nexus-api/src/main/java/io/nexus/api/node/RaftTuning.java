@@ -12,7 +12,7 @@ public record RaftTuning(
         SegmentBatcher.Limits batching,
         ForwardLinks.Limits forwarding,
         LeaderCommandRouter.Limits routing,
-        ExpiryScheduler.Limits housekeeping,
+        ExpiryScheduler.Limits expiry,
         SnapshotScheduler.Limits snapshots,
         LeaderBalancer.Limits leadership) {
     public static final RaftTuning DEFAULT = new RaftTuning(
@@ -24,24 +24,27 @@ public record RaftTuning(
             LeaderBalancer.Limits.DEFAULT);
 
     /** Returns the defaults with the operator's limits applied. */
-    static RaftTuning within(RaftSubsystem.Bounds bounds) {
+    static RaftTuning withLimits(RaftSubsystem.Limits limits) {
         SegmentBatcher.Limits batch = DEFAULT.batching;
         SnapshotScheduler.Limits snapshot = DEFAULT.snapshots;
         return new RaftTuning(
                 new SegmentBatcher.Limits(
-                        bounds.queueCommands(),
-                        batch.batchCommandsMax(),
-                        batch.batchBytesMax(),
-                        batch.inFlightMax(),
-                        batch.unansweredMax(),
-                        batch.answerTimeout(),
-                        batch.besideMin(),
-                        batch.gatherMax()),
+                        limits.queueCommands(),
+                        batch.maxBatchCommands(),
+                        batch.maxBatchBytes(),
+                        batch.maxInFlight(),
+                        batch.maxOutstanding(),
+                        batch.responseTimeout(),
+                        batch.fullBatchCommands(),
+                        batch.maxLinger()),
                 DEFAULT.forwarding,
                 DEFAULT.routing,
-                DEFAULT.housekeeping,
+                DEFAULT.expiry,
                 new SnapshotScheduler.Limits(
-                        snapshot.every(), snapshot.entriesMax(), bounds.snapshotLogBytes(), bounds.snapshotInterval()),
+                        snapshot.checkInterval(),
+                        snapshot.maxEntries(),
+                        limits.snapshotLogBytes(),
+                        limits.snapshotInterval()),
                 DEFAULT.leadership);
     }
 }

@@ -17,34 +17,34 @@ import java.util.function.Supplier;
  * Thread-safe and non-blocking.
  */
 final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedListener {
-    private final Parts parts;
-    private final Set<Integer> wrongMembers = ConcurrentHashMap.newKeySet();
+    private final Dependencies dependencies;
+    private final Set<Integer> corruptVotingReplicas = ConcurrentHashMap.newKeySet();
 
     /**
      * The components that the dispatcher calls.
      *
-     * @param others returns whether another node seems to have an equally recent replica of the segment. If none does,
+     * @param hasOtherReplica returns whether another node seems to have an equally recent replica of the segment. If none does,
      *     the corrupt replica stays in use, because it is better than none
      */
-    record Parts(
-            Supplier<RaftSubsystem> consensus,
+    record Dependencies(
+            Supplier<RaftSubsystem> raft,
             Supplier<FeedClient> feed,
             FeedHub hub,
             FeedMetrics metrics,
-            IntPredicate others) {}
+            IntPredicate hasOtherReplica) {}
 
-    RepairDispatcher(Parts parts) {
-        this.parts = parts;
+    RepairDispatcher(Dependencies dependencies) {
+        this.dependencies = dependencies;
     }
 
     @Override
     public void foundWrong(int segment) {
-        wrongMembers.add(segment); // add it first, because the end of the fetch removes it
-        if (parts.consensus.get().renew(segment)) {
-            parts.metrics.diverged();
+        corruptVotingReplicas.add(segment); // add it first, because the end of the fetch removes it
+        if (dependencies.raft.get().refetch(segment)) {
+            dependencies.metrics.diverged();
         } else {
-            wrongMembers.remove(segment);
-            parts.feed.get().foundWrong(segment);
+            corruptVotingReplicas.remove(segment);
+            dependencies.feed.get().foundWrong(segment);
         }
     }
 
@@ -52,15 +52,15 @@ final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedLi
      * Restarts a pending repair after the segment's writer has changed, since the new writer is unaware of the
      * corruption.
      */
-    void handedOver(int segment) {
-        if (wrongMembers.remove(segment) || !parts.hub.trusts(segment)) {
+    void writerChanged(int segment) {
+        if (corruptVotingReplicas.remove(segment) || !dependencies.hub.trusts(segment)) {
             foundWrong(segment);
         }
     }
 
     @Override
     public void onInstalled(int segment) {
-        wrongMembers.remove(segment);
+        corruptVotingReplicas.remove(segment);
     }
 
     @Override
@@ -71,7 +71,7 @@ final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedLi
     /** Returns whether the replica may serve reads: it is not known to be corrupt, or there is no alternative. */
     @Override
     public boolean test(int segment) {
-        boolean isWrong = wrongMembers.contains(segment) && parts.others.test(segment);
-        return !isWrong && parts.feed.get().intact(segment);
+        boolean corrupt = corruptVotingReplicas.contains(segment) && dependencies.hasOtherReplica.test(segment);
+        return !corrupt && dependencies.feed.get().intact(segment);
     }
 }

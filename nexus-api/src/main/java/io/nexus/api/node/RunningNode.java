@@ -71,20 +71,20 @@ final class RunningNode implements AutoCloseable {
     private final NodeBase base;
     private final String clusterId;
     private final FatalHandler fatal;
-    private final TopologyTracker layout;
+    private final TopologyTracker topology;
     private final Incarnations incarnations;
     private final RecoveryContext recovery;
-    private final IncarnationReconciler keeper;
+    private final IncarnationReconciler incarnationReconciler;
     private final PeerChannels channels;
     private final ClockGuard clock;
     private final LeaseClock leaseClock;
     private final FeedHub hub;
     private final FeedListener listeners;
     private final FeedEndpoint feedEndpoint;
-    private final RaftSubsystem consensus;
+    private final RaftSubsystem raft;
     private final MembershipSubsystem membership;
     private final FeedClient feed;
-    private final RepairDispatcher mending;
+    private final RepairDispatcher repairs;
     private final SegmentPuller puller;
     private final Scrubber scrubber;
     private final Auditor auditor;
@@ -94,29 +94,30 @@ final class RunningNode implements AutoCloseable {
     private final LookupThreads lookupThreads = new LookupThreads(LOOKUP_THREADS);
     private final LocalLookups lookups;
     private final Rebalancer rebalancer;
-    private final ExecutorService proofs = Threads.daemons("leadership-checks").fixedPool(LEADERSHIP_CHECK_THREADS);
+    private final ExecutorService leadershipCheckExecutor =
+            Threads.daemons("leadership-checks").fixedPool(LEADERSHIP_CHECK_THREADS);
 
-    RunningNode(NodeBase base, ClusterPlan plan, FatalHandler fatal) {
+    RunningNode(NodeBase base, ClusterPlan initialTopology, FatalHandler fatal) {
         this.base = base;
-        this.clusterId = plan.clusterId();
+        this.clusterId = initialTopology.clusterId();
         this.fatal = fatal;
         String self = base.identity().nodeId();
-        layout = new TopologyTracker(
+        topology = new TopologyTracker(
                 base.identity(),
                 base.store().segment(META_SEGMENT),
                 base.threads().diskExecutor());
         incarnations = new Incarnations(
                 base.store().segment(META_SEGMENT), base.recovery().files());
-        channels = new PeerChannels(self, layout);
+        channels = new PeerChannels(self, topology);
         clock = new ClockGuard(
                 InstantSource.system(), System::nanoTime, base.setup().clock());
         leaseClock =
                 new LeaseClock(clock, System::nanoTime, base.setup().clock().max(), this::latestAppliedTimestamp);
         feedMetrics = new FeedMetrics(base.meters());
-        hub = new FeedHub(plan.segmentCount() + 1, base.store(), feedMetrics);
-        PositionWaiters waiters = new PositionWaiters(base.store(), base.setup().segmentsMax());
-        mending = new RepairDispatcher(new RepairDispatcher.Parts(
-                this::consensus,
+        hub = new FeedHub(initialTopology.segmentCount() + 1, base.store(), feedMetrics);
+        PositionWaiters waiters = new PositionWaiters(base.store(), base.setup().maxSegments());
+        repairs = new RepairDispatcher(new RepairDispatcher.Dependencies(
+                this::raft,
                 this::feed,
                 hub,
                 feedMetrics,
@@ -125,51 +126,54 @@ final class RunningNode implements AutoCloseable {
                 hub,
                 base.pools(),
                 waiters,
-                new TopologyListener(layout),
+                new TopologyListener(topology),
                 base.changes(),
-                mending,
+                repairs,
                 new OrphanRecorder(self, base.recovery().files())));
         feedEndpoint = new FeedEndpoint(hub, () -> clusterId, base.setup().fanOut());
-        consensus = new RaftSubsystem(raft(self), collaborators(), base.setup().bounds());
-        LocalState state = new LocalState(self, consensus.groups(), base.store(), mending, System::nanoTime);
-        WriterHandoff following = new WriterHandoff(consensus.groups(), this::feed, this::keeper, mending);
+        raft = new RaftSubsystem(
+                raftSetup(self), raftDependencies(), base.setup().raftLimits());
+        LocalState state = new LocalState(self, raft.groups(), base.store(), repairs, System::nanoTime);
+        WriterHandoff writerHandoff =
+                new WriterHandoff(raft.groups(), this::feed, this::incarnationReconciler, repairs);
         membership = new MembershipSubsystem(
-                new MembershipSubsystem.Base(base.identity(), layout, channels, base.entrance(), base.threads()),
+                new MembershipSubsystem.ClusterComponents(
+                        base.identity(), topology, channels, base.bootstrap(), base.threads()),
                 state,
-                new MembershipSubsystem.Ports(
-                        following, consensus.router(), consensus.groups()::learnOwner, proofs, leaseClock),
+                new MembershipSubsystem.Dependencies(
+                        writerHandoff, raft.router(), raft.groups()::learnLeader, leadershipCheckExecutor, leaseClock),
                 base.setup().heartbeats());
         recovery = new RecoveryContext(
                 self,
-                layout,
+                topology,
                 channels,
                 base.store(),
-                consensus.groups(),
-                new RecoveryGroupAccess(consensus.groups()),
-                following,
-                consensus.router(),
+                raft.groups(),
+                new RecoveryGroupAccess(raft.groups()),
+                writerHandoff,
+                raft.router(),
                 membership.reports(),
-                mending,
+                repairs,
                 incarnations,
                 base.recovery().files(),
                 base.setup().directory().raft(),
                 segment -> Genesis.position(clusterId, segment),
                 listeners);
-        keeper = new IncarnationReconciler(recovery);
+        incarnationReconciler = new IncarnationReconciler(recovery);
         ClusterView view = membership.view();
         rebalancer = new Rebalancer(
                 new Rebalancer.Ports(
                         state,
                         view,
                         membership.reports(),
-                        consensus.router(),
+                        raft.router(),
                         new CommandIds()::next,
                         new PlacementMetrics(base.meters())),
                 base.setup().placement());
         PeerProgress progress = PeerProgress.from(membership.reports());
         feed = new FeedClient(new FeedClient.Ports(
                 channels,
-                consensus.groups(),
+                raft.groups(),
                 view,
                 progress,
                 base.store(),
@@ -184,12 +188,12 @@ final class RunningNode implements AutoCloseable {
                 () -> view.stalenessMillis(META_SEGMENT),
                 new RecordMetrics(base.meters()),
                 base.setup().records());
-        puller = new SegmentPuller(channels, consensus.groups(), view, progress, listeners, feedMetrics);
+        puller = new SegmentPuller(channels, raft.groups(), view, progress, listeners, feedMetrics);
         auditor = new Auditor(new Auditor.Ports(
                 base.store(),
                 new NexusIndexRule(),
-                consensus::inspect,
-                consensus::condemn,
+                raft::inspect,
+                raft::stopReplica,
                 hub::foundWrong,
                 new AuditMetrics(base.meters())));
         scrubber = new Scrubber(new Scrubber.Ports(
@@ -197,21 +201,21 @@ final class RunningNode implements AutoCloseable {
                 hub,
                 progress,
                 view,
-                consensus.groups(),
+                raft.groups(),
                 feedMetrics,
                 base.setup().config().clset().scrubInterval(),
                 failure -> fatal.fatal("The store failed during a scrub.", failure)));
-        hub.onWrong(mending);
+        hub.onWrong(repairs);
         lookups = new LocalLookups(
                 new ReadSources(
                         base.store(),
                         base.pools(),
                         waiters,
                         view,
-                        consensus.groups(),
-                        membership.proof(),
+                        raft.groups(),
+                        membership.leadershipCheck(),
                         channels,
-                        mending),
+                        repairs),
                 lookupThreads);
     }
 
@@ -219,48 +223,46 @@ final class RunningNode implements AutoCloseable {
      * Starts the Raft groups that are on disk, then follows the feed of all other segments, and only then opens the
      * services to peers and clients.
      */
-    void start(StartupGate ports, PeerServer peerServer) throws IOException {
+    void start(StartupGate gate, PeerServer peerServer) throws IOException {
         base.meters().gauge(MetricNames.CLOCK_OFFSET, () -> clock.offsetMillis() / 1e3);
         base.meters().gauge(MetricNames.CLOCK_CORRECTED, () -> clock.corrected() ? 1 : 0);
         base.meters().gauge(MetricNames.LEASE_CLOCK_LAG, () -> leaseClock.lagMillis() / 1e3);
-        base.meters().gauge(MetricNames.FEATURE_LEVEL, () -> layout.current().featureLevel());
+        base.meters().gauge(MetricNames.FEATURE_LEVEL, () -> topology.current().featureLevel());
         base.meters().gauge(MetricNames.FEATURE_LEVEL_SUPPORTED, () -> FeatureLevel.HIGHEST);
         hub.start();
         feedEndpoint.start();
         recordEndpoint.start();
-        keeper.beforeGroupsStart();
-        consensus.start();
+        incarnationReconciler.beforeGroupsStart();
+        raft.start();
         feed.start();
-        for (int segment = 0; segment < layout.current().groupCount(); segment++) {
-            if (!consensus.groups().group(segment).hosted()) {
+        for (int segment = 0; segment < topology.current().groupCount(); segment++) {
+            if (!raft.groups().group(segment).hosted()) {
                 feed.follow(segment).join();
             }
         }
-        peerServer.add(consensus.endpoint());
-        peerServer.add(consensus.succession());
+        peerServer.add(raft.forwardEndpoint());
+        peerServer.add(raft.failoverEndpoint());
         peerServer.add(feedEndpoint);
         peerServer.add(recordEndpoint);
         recordSync.start(base.identity().forming());
         peerServer.add(new LeaderReadEndpoint(
-                base.store(), base.pools(), consensus.groups(), membership.proof(), () -> clusterId, lookupThreads));
+                base.store(),
+                base.pools(),
+                raft.groups(),
+                membership.leadershipCheck(),
+                () -> clusterId,
+                lookupThreads));
         peerServer.add(RecoveryEndpoint.forPeers(recovery));
         base.recovery().open(recovery);
-        keeper.start(base.meters());
+        incarnationReconciler.start(base.meters());
         peerServer.add(base.audits());
         base.audits()
                 .open(new ClusterAudit(
                         new ClusterAudit.Ports(auditor, base.store(), hub, membership.view(), channels)));
         scrubber.start();
-        base.watches().start(mending);
-        ports.open(new StartupGate.Ports(
-                membership.view(),
-                consensus.groups(),
-                consensus.router(),
-                lookups,
-                feed,
-                mending,
-                leaseClock,
-                channels));
+        base.watches().start(repairs);
+        gate.open(new StartupGate.Components(
+                membership.view(), raft.groups(), raft.router(), lookups, feed, repairs, leaseClock, channels));
         membership.start().whenComplete((done, failure) -> {
             if (failure != null) {
                 fatal.fatal("The node could not create its Raft groups.", failure);
@@ -270,8 +272,8 @@ final class RunningNode implements AutoCloseable {
         });
     }
 
-    private RaftSubsystem consensus() {
-        return consensus;
+    private RaftSubsystem raft() {
+        return raft;
     }
 
     private SegmentPuller puller() {
@@ -282,8 +284,8 @@ final class RunningNode implements AutoCloseable {
         return feed;
     }
 
-    private IncarnationReconciler keeper() {
-        return keeper;
+    private IncarnationReconciler incarnationReconciler() {
+        return incarnationReconciler;
     }
 
     List<String> problems() {
@@ -293,25 +295,25 @@ final class RunningNode implements AutoCloseable {
     /** Returns messages for the operator about conditions that do not affect readiness. */
     List<String> warnings() {
         return Stream.of(
-                        UpgradeService.warning(layout.current()).stream(),
+                        UpgradeService.warning(topology.current()).stream(),
                         clock.warning().stream(),
                         leaseClock.warning().stream(),
                         membership.warnings().stream(),
                         rebalancer.warnings().stream(),
-                        keeper.warnings().stream(),
+                        incarnationReconciler.warnings().stream(),
                         auditor.warnings().stream())
                 .flatMap(warnings -> warnings)
                 .toList();
     }
 
-    /** See {@link RaftSubsystem#keepVotes}. */
-    void keepVotes() {
-        consensus.keepVotes();
+    /** See {@link RaftSubsystem#restoreVotes}. */
+    void restoreVotes() {
+        raft.restoreVotes();
     }
 
     /** Transfers leadership while the node still serves requests. Blocks for a few seconds at most. */
-    void handOver() {
-        consensus.handOver();
+    void transferLeadership() {
+        raft.transferLeadership();
     }
 
     /** Stops the Raft groups, the feed and the components around them. The store may be closed afterwards. */
@@ -319,21 +321,21 @@ final class RunningNode implements AutoCloseable {
     public void close() {
         ShutdownSequence.closeInOrder(
                 rebalancer,
-                keeper,
+                incarnationReconciler,
                 scrubber,
                 base.audits(),
                 recordSync,
                 membership,
                 feed,
-                consensus,
+                raft,
                 feedEndpoint,
                 recordEndpoint,
                 lookupThreads,
-                proofs::shutdown,
+                leadershipCheckExecutor::shutdown,
                 channels);
     }
 
-    private RaftSetup raft(String self) {
+    private RaftSetup raftSetup(String self) {
         HostPort listen = base.setup().raftListen();
         return new RaftSetup(
                 self,
@@ -345,12 +347,12 @@ final class RunningNode implements AutoCloseable {
                 incarnations::number);
     }
 
-    private RaftSubsystem.Collaborators collaborators() {
-        return new RaftSubsystem.Collaborators(
-                new EngineFactory(base.store(), clusterId, this::puller)::machine,
+    private RaftSubsystem.Dependencies raftDependencies() {
+        return new RaftSubsystem.Dependencies(
+                new EngineFactory(base.store(), clusterId, this::puller)::create,
                 listeners,
                 channels,
-                layout::current,
+                topology::current,
                 this::alive,
                 this::mayLead,
                 base.meters(),
@@ -360,7 +362,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     private long latestAppliedTimestamp() {
-        return layout.current()
+        return topology.current()
                 .groups()
                 .mapToLong(segment -> {
                     Position position = base.store().segment(segment).position();
@@ -375,7 +377,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     private boolean mayLead(String nodeId) {
-        NodeStanding standing = layout.changes().standing(nodeId);
-        return standing == NodeStanding.ACTIVE || standing == NodeStanding.JOINING;
+        NodeStanding membershipState = topology.changes().standing(nodeId);
+        return membershipState == NodeStanding.ACTIVE || membershipState == NodeStanding.JOINING;
     }
 }

@@ -51,38 +51,38 @@ final class StartupGate {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     /** The components of a node that has joined a cluster. */
-    record Ports(
+    record Components(
             ClusterView cluster,
             RaftGroupView groups,
             CommandRouter router,
             Lookups lookups,
-            ReplicaStates copies,
+            ReplicaStates replicaStates,
             IntPredicate intact,
-            TimestampSource stamps,
+            TimestampSource timestamps,
             Peers peers) {}
 
     private final NodeEntry self;
-    private final ClusterPlan blank;
-    private volatile @Nullable Ports ports;
+    private final ClusterPlan emptyTopology;
+    private volatile @Nullable Components components;
 
     StartupGate(NodeEntry self, int segments, int virtualNodes) {
         this.self = self;
-        List<List<String>> seats = IntStream.rangeClosed(0, segments)
+        List<List<String>> assignments = IntStream.rangeClosed(0, segments)
                 .mapToObj(segment -> List.<String>of())
                 .toList();
-        this.blank = new ClusterPlan(0, "", List.of(self), segments, 0, 0, virtualNodes, seats);
+        this.emptyTopology = new ClusterPlan(0, "", List.of(self), segments, 0, 0, virtualNodes, assignments);
     }
 
-    void open(Ports running) {
-        this.ports = running;
+    void open(Components running) {
+        this.components = running;
     }
 
     boolean isOpen() {
-        return ports != null;
+        return components != null;
     }
 
-    private Ports requireOpen() {
-        Ports running = ports;
+    private Components requireOpen() {
+        Components running = components;
         if (running == null) {
             throw starting();
         }
@@ -101,7 +101,7 @@ final class StartupGate {
     InstantSource clock() {
         return () -> {
             return Instant.ofEpochMilli(requireOpen()
-                    .stamps
+                    .timestamps
                     .millis()
                     .orElseThrow(() -> Problem.retry(
                                     Reason.NODE_STARTING,
@@ -112,11 +112,11 @@ final class StartupGate {
     }
 
     /** Returns the lease clock with a fallback to the given clock, for work that must go on without other nodes. */
-    InstantSource clockAtHand(InstantSource own) {
+    InstantSource clockWithFallback(InstantSource fallback) {
         return () -> {
-            Ports running = ports;
-            OptionalLong compared = running == null ? OptionalLong.empty() : running.stamps.millis();
-            return compared.isPresent() ? Instant.ofEpochMilli(compared.getAsLong()) : own.instant();
+            Components running = components;
+            OptionalLong compared = running == null ? OptionalLong.empty() : running.timestamps.millis();
+            return compared.isPresent() ? Instant.ofEpochMilli(compared.getAsLong()) : fallback.instant();
         };
     }
 
@@ -129,25 +129,25 @@ final class StartupGate {
 
             @Override
             public ClusterPlan plan() {
-                Ports running = ports;
-                return running == null ? blank : running.cluster.plan();
+                Components running = components;
+                return running == null ? emptyTopology : running.cluster.plan();
             }
 
             @Override
             public ClusterChanges changes() {
-                Ports running = ports;
+                Components running = components;
                 return running == null ? ClusterChanges.NONE : running.cluster.changes();
             }
 
             @Override
             public Liveness liveness(String nodeId) {
-                Ports running = ports;
+                Components running = components;
                 return running == null ? new Liveness(State.UP, 0) : running.cluster.liveness(nodeId);
             }
 
             @Override
             public long stalenessMillis(int segment) {
-                Ports running = ports;
+                Components running = components;
                 return running == null ? -1 : running.cluster.stalenessMillis(segment);
             }
         };
@@ -157,16 +157,16 @@ final class StartupGate {
         return new RaftGroupView() {
             @Override
             public GroupState group(int segment) {
-                Ports running = ports;
+                Components running = components;
                 return running == null
                         ? new GroupState(segment, false, false, 0, null, List.of(), Condition.UNHOSTED)
                         : running.groups.group(segment);
             }
 
             @Override
-            public @Nullable String owner(int segment) {
-                Ports running = ports;
-                return running == null ? null : running.groups.owner(segment);
+            public @Nullable String leader(int segment) {
+                Components running = components;
+                return running == null ? null : running.groups.leader(segment);
             }
         };
     }
@@ -176,7 +176,7 @@ final class StartupGate {
             @Override
             public CompletableFuture<CommandResult> submit(
                     int segment, long commandId, Command command, long deadline) {
-                Ports running = ports;
+                Components running = components;
                 return running == null
                         ? CompletableFuture.failedFuture(starting())
                         : running.router.submit(segment, commandId, command, deadline);
@@ -184,7 +184,7 @@ final class StartupGate {
 
             @Override
             public int featureLevel() {
-                Ports running = ports;
+                Components running = components;
                 return running == null ? FeatureLevel.BASE : running.router.featureLevel();
             }
         };
@@ -196,10 +196,10 @@ final class StartupGate {
     }
 
     Lookups lookups() {
-        return new LateLookups();
+        return new GatedLookups();
     }
 
-    private final class LateLookups implements Lookups {
+    private final class GatedLookups implements Lookups {
         @Override
         public CompletableFuture<LookupResult> bySubscriber(
                 String subscriber, @Nullable String poolId, ReadConsistency demand, long deadline) {
@@ -208,7 +208,7 @@ final class StartupGate {
 
         @Override
         public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
-            Ports running = ports;
+            Components running = components;
             return running == null ? Optional.empty() : running.lookups.atHand(subscriber, poolIds);
         }
 
@@ -230,7 +230,7 @@ final class StartupGate {
 
         @Override
         public boolean leads(List<String> poolIds) {
-            Ports running = ports;
+            Components running = components;
             return running != null && running.lookups.leads(poolIds);
         }
 
@@ -263,7 +263,7 @@ final class StartupGate {
 
         @Override
         public void together(Runnable lookups) {
-            Ports running = ports;
+            Components running = components;
             if (running == null) {
                 lookups.run(); // each lookup fails with NODE_STARTING
             } else {
@@ -272,23 +272,23 @@ final class StartupGate {
         }
 
         private <T> CompletableFuture<T> running(Function<Lookups, CompletableFuture<T>> question) {
-            Ports running = ports;
+            Components running = components;
             return running == null ? CompletableFuture.failedFuture(starting()) : question.apply(running.lookups);
         }
     }
 
-    ReplicaStates copies() {
+    ReplicaStates replicaStates() {
         return new ReplicaStates() {
             @Override
             public @Nullable FollowState state(int segment) {
-                Ports running = ports;
-                return running == null ? null : running.copies.state(segment);
+                Components running = components;
+                return running == null ? null : running.replicaStates.state(segment);
             }
 
             @Override
             public long lag(int segment) {
-                Ports running = ports;
-                return running == null ? 0 : running.copies.lag(segment);
+                Components running = components;
+                return running == null ? 0 : running.replicaStates.lag(segment);
             }
         };
     }
@@ -296,7 +296,7 @@ final class StartupGate {
     /** Returns a predicate that is false for a segment whose local replica is suspect or being replaced. */
     IntPredicate intact() {
         return segment -> {
-            Ports running = ports;
+            Components running = components;
             return running == null || running.intact.test(segment);
         };
     }

@@ -10,25 +10,25 @@ import java.lang.management.ManagementFactory;
  * purged only once they are flushed, and inserts slow down as they grow. The block cache gets the rest.
  *
  * @param cache the block cache of the segment store; indexes and filters need another three bytes per row
- * @param unflushed the memtables of the segment store
+ * @param memtables the memtables of the segment store
  * @param records the cache and memtables of the record store, which has far fewer rows
  */
-record StoreMemory(long cache, long unflushed, long records) {
-    private static final long AUTO_MIN = 128L << 20;
-    private static final long AUTO_MAX = 1L << 30;
-    private static final int AUTO_PART = 24;
-    private static final long UNFLUSHED_MAX = 12L << 20;
-    private static final long RECORDS_MAX = 32L << 20;
+record StoreMemory(long cache, long memtables, long records) {
+    private static final long MIN_AUTO_BYTES = 128L << 20;
+    private static final long MAX_AUTO_BYTES = 1L << 30;
+    private static final int AUTO_MEMORY_DIVISOR = 24;
+    private static final long MAX_MEMTABLE_BYTES = 12L << 20;
+    private static final long MAX_RECORD_STORE_BYTES = 32L << 20;
 
     static StoreMemory of(long bytes) {
-        long records = Math.min(bytes / 8, RECORDS_MAX);
-        long unflushed = Math.min((bytes - records) / 3, UNFLUSHED_MAX);
-        return new StoreMemory(bytes - records - unflushed, unflushed, records);
+        long records = Math.min(bytes / 8, MAX_RECORD_STORE_BYTES);
+        long memtables = Math.min((bytes - records) / 3, MAX_MEMTABLE_BYTES);
+        return new StoreMemory(bytes - records - memtables, memtables, records);
     }
 
     /** Returns the default budget for a machine or container with the given memory. */
     static StoreMemory auto(long machineBytes) {
-        return of(Math.max(AUTO_MIN, Math.min(machineBytes / AUTO_PART, AUTO_MAX)));
+        return of(Math.max(MIN_AUTO_BYTES, Math.min(machineBytes / AUTO_MEMORY_DIVISOR, MAX_AUTO_BYTES)));
     }
 
     /** Returns the memory of this machine, or the limit of the container that this process runs in. */

@@ -5,10 +5,10 @@ import io.nexus.api.replication.FeedListener;
 import io.nexus.crdt.Step;
 
 /** Passes change sets to the {@link TopologyTracker}, which updates the topology from those of the meta group. */
-record TopologyListener(TopologyTracker layout) implements FeedListener {
+record TopologyListener(TopologyTracker topology) implements FeedListener {
     @Override
     public void onStep(Step step) {
-        layout.onStep(step);
+        topology.onStep(step);
     }
 
     @Override

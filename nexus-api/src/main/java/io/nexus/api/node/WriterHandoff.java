@@ -13,30 +13,34 @@ import java.util.function.Supplier;
  * Ensures that each segment has exactly one writer on this node: its Raft group or the feed. It stops following the
  * feed before a voting replica starts, and resumes after the replica is removed.
  *
- * @param keeper knows the Raft groups that this node must bootstrap, alone or with others, instead of waiting to be
+ * @param reconciler knows the Raft groups that this node must bootstrap, alone or with others, instead of waiting to be
  *     added by a leader
  */
 record WriterHandoff(
-        RatisGroups groups, Supplier<FeedClient> feed, Supplier<IncarnationReconciler> keeper, RepairDispatcher mending)
+        RatisGroups groups,
+        Supplier<FeedClient> feed,
+        Supplier<IncarnationReconciler> reconciler,
+        RepairDispatcher repairs)
         implements RaftGroupControl {
     @Override
     public CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members) {
         return feed.get()
                 .unfollow(segment)
-                .thenCompose(free -> keeper.get().beforeGroupIsCreated(segment))
+                .thenCompose(free -> reconciler.get().beforeGroupIsCreated(segment))
                 .thenCompose(prepared -> groups.createGroup(segment, members))
-                .thenRun(() -> mending.handedOver(segment));
+                .thenRun(() -> repairs.writerChanged(segment));
     }
 
     @Override
     public CompletableFuture<Void> createEmpty(int segment) {
-        List<NodeEntry> founding = keeper.get().founders(segment);
-        return founding != null
-                ? createGroup(segment, founding).thenRun(() -> keeper.get().founded(segment))
+        List<NodeEntry> initialMembers = reconciler.get().founders(segment);
+        return initialMembers != null
+                ? createGroup(segment, initialMembers)
+                        .thenRun(() -> reconciler.get().founded(segment))
                 : feed.get()
                         .unfollow(segment)
                         .thenCompose(free -> groups.createEmpty(segment))
-                        .thenRun(() -> mending.handedOver(segment));
+                        .thenRun(() -> repairs.writerChanged(segment));
     }
 
     @Override
@@ -50,8 +54,8 @@ record WriterHandoff(
     }
 
     @Override
-    public CompletableFuture<Void> dropMember(int segment, String nodeId) {
-        return groups.dropMember(segment, nodeId);
+    public CompletableFuture<Void> removeMember(int segment, String nodeId) {
+        return groups.removeMember(segment, nodeId);
     }
 
     @Override
@@ -61,12 +65,13 @@ record WriterHandoff(
 
     @Override
     public CompletableFuture<Void> removeGroup(int segment) {
-        return keeper.get()
+        return reconciler
+                .get()
                 .removeKeepingLog(segment, () -> groups.removeGroup(segment))
                 // Saving the log takes time, during which the node may have been assigned a new replica.
                 .thenCompose(gone -> groups.group(segment).hosted()
                         ? CompletableFuture.completedFuture(null)
                         : feed.get().follow(segment))
-                .thenRun(() -> mending.handedOver(segment));
+                .thenRun(() -> repairs.writerChanged(segment));
     }
 }

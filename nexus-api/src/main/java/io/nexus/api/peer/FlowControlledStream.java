@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class FlowControlledStream<T> {
     private static final Logger LOG = LoggerFactory.getLogger(FlowControlledStream.class);
-    private static final int READY_BYTES = 512 << 10;
-    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long POLL_MILLIS = 1_000;
+    private static final int READY_THRESHOLD_BYTES = 512 << 10;
+    private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long POLL_INTERVAL_MILLIS = 1_000;
 
     private final ServerCallStreamObserver<T> out;
     private final Object readiness = new Object();
@@ -32,13 +32,13 @@ public final class FlowControlledStream<T> {
     /** Must be called before the handler of the gRPC call returns. */
     public FlowControlledStream(ServerCallStreamObserver<T> out) {
         this.out = out;
-        out.setOnReadyThreshold(READY_BYTES);
-        out.setOnReadyHandler(this::ready);
-        out.setOnCancelHandler(this::ready);
+        out.setOnReadyThreshold(READY_THRESHOLD_BYTES);
+        out.setOnReadyHandler(this::wakeSender);
+        out.setOnCancelHandler(this::wakeSender);
     }
 
     /** Wakes the sending thread because the stream is writable or cancelled. Called on any thread. */
-    private void ready() {
+    private void wakeSender() {
         synchronized (readiness) {
             readiness.notifyAll();
         }
@@ -71,16 +71,16 @@ public final class FlowControlledStream<T> {
                 if (out.isCancelled()) {
                     throw status(Status.CANCELLED, "the receiver cancelled the call");
                 }
-                if (System.nanoTime() - since > STALL_NANOS) {
+                if (System.nanoTime() - since > STALL_TIMEOUT_NANOS) {
                     throw status(Status.ABORTED, "the receiver stopped reading");
                 }
-                readiness.wait(POLL_MILLIS);
+                readiness.wait(POLL_INTERVAL_MILLIS);
             }
         }
         out.onNext(message);
     }
 
-    public static StatusRuntimeException status(Status status, String why) {
-        return status.withDescription(why).asRuntimeException();
+    public static StatusRuntimeException status(Status status, String description) {
+        return status.withDescription(description).asRuntimeException();
     }
 }

@@ -18,13 +18,13 @@ public final class PeerDialer {
             Metadata.Key.of("nexus-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
     static final Metadata.Key<String> NODE = Metadata.Key.of("nexus-node-id", Metadata.ASCII_STRING_MARSHALLER);
 
-    private static final long PING_SECONDS = 10;
+    private static final long PING_INTERVAL_SECONDS = 10;
     private static final long PING_TIMEOUT_SECONDS = 2;
     /** The flow-control window of the shared channel is small, because urgent messages queue behind data in flight. */
     private static final int LIVE_WINDOW_BYTES = 1 << 20;
 
     private static final int BULK_WINDOW_BYTES = 4 << 20;
-    private static final int MESSAGE_BYTES = 8 << 20;
+    private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
     private final Metadata headers = new Metadata();
 
@@ -53,15 +53,15 @@ public final class PeerDialer {
     private ManagedChannel dial(String address, int windowBytes) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);
-        String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-        return NettyChannelBuilder.forAddress(bare, Integer.parseInt(address.substring(colon + 1)))
+        String hostWithoutBrackets = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        return NettyChannelBuilder.forAddress(hostWithoutBrackets, Integer.parseInt(address.substring(colon + 1)))
                 .usePlaintext()
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTime(PING_INTERVAL_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
                 .flowControlWindow(windowBytes)
-                .maxInboundMessageSize(MESSAGE_BYTES)
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .build();
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Adapts an asynchronous unary gRPC call to a {@link CompletableFuture}. */
 public final class UnaryCall<T> implements StreamObserver<T> {
     private final CompletableFuture<T> future = new CompletableFuture<>();
-    private @Nullable T answer;
+    private @Nullable T response;
 
     private UnaryCall() {}
 
@@ -20,7 +20,7 @@ public final class UnaryCall<T> implements StreamObserver<T> {
 
     @Override
     public void onNext(T value) {
-        answer = value;
+        response = value;
     }
 
     @Override
@@ -30,7 +30,7 @@ public final class UnaryCall<T> implements StreamObserver<T> {
 
     @Override
     public void onCompleted() {
-        T value = answer;
+        T value = response;
         if (value == null) {
             future.completeExceptionally(new IllegalStateException("The call completed without a response"));
         } else {

@@ -1,6 +1,6 @@
 package io.nexus.api.raft;
 
-import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.RaftGroupLog.LeaderStatus;
 import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.statemachine.ratis.GroupIds;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's replica of one Raft group: the Ratis division (the name that Ratis uses for a replica) and its state
- * machine. Thread-safe. Only {@link #stand} blocks.
+ * machine. Thread-safe. Only {@link #startElection} blocks.
  */
 public final class HostedGroup {
     private final int segment;
     private final RaftServer.Division division;
     private final StateMachineFactory.Machine machine;
-    private volatile @Nullable String stoppedBecause;
+    private volatile @Nullable String stopReason;
 
     public HostedGroup(int segment, RaftServer.Division division, StateMachineFactory.Machine machine) {
         this.segment = segment;
@@ -53,32 +53,32 @@ public final class HostedGroup {
     }
 
     /** Marks the replica as stopped. It serves nothing until the node restarts. */
-    public void stop(String because) {
-        stoppedBecause = because;
+    public void stop(String reason) {
+        stopReason = reason;
     }
 
-    public @Nullable String stoppedBecause() {
-        return stoppedBecause;
+    public @Nullable String stopReason() {
+        return stopReason;
     }
 
-    public boolean leads() {
+    public boolean isLeader() {
         return division.getInfo().isLeader();
     }
 
     /** Returns whether this node leads the Raft group and can accept proposals. */
-    public boolean ready() {
-        return standing() == Standing.READY;
+    public boolean isLeaderReady() {
+        return leaderStatus() == LeaderStatus.READY;
     }
 
-    public Standing standing() {
+    public LeaderStatus leaderStatus() {
         DivisionInfo info = division.getInfo();
-        if (stoppedBecause != null || !info.getLifeCycleState().isRunning()) {
-            return Standing.CLOSED;
+        if (stopReason != null || !info.getLifeCycleState().isRunning()) {
+            return LeaderStatus.CLOSED;
         }
         if (!info.isLeader()) {
-            return Standing.NOT_LEADER;
+            return LeaderStatus.NOT_LEADER;
         }
-        return info.isLeaderReady() && !machine.installing() ? Standing.READY : Standing.NOT_READY;
+        return info.isLeaderReady() && !machine.installing() ? LeaderStatus.READY : LeaderStatus.NOT_READY;
     }
 
     public @Nullable String leader() {
@@ -90,7 +90,7 @@ public final class HostedGroup {
      * Returns the replica's current term, which may not be on disk yet. The value includes the segment's incarnation,
      * so it increases across incarnations.
      */
-    public long heardTerm() {
+    public long currentTerm() {
         return GroupIds.term(incarnation(), division.getInfo().getCurrentTerm());
     }
 
@@ -99,12 +99,12 @@ public final class HostedGroup {
      * later terms but does not take part in them. If it reported those, its peers would conclude after a restart that
      * it had lost them.
      */
-    private long term() {
-        return GroupIds.term(incarnation(), vote().getTerm());
+    private long persistedTerm() {
+        return GroupIds.term(incarnation(), persistedVote().getTerm());
     }
 
     /** Returns the last term and vote that Ratis persisted. */
-    public RaftStorageMetadata vote() {
+    public RaftStorageMetadata persistedVote() {
         try {
             return division.getRaftStorage().getMetadataFile().getMetadata();
         } catch (IOException e) {
@@ -113,7 +113,7 @@ public final class HostedGroup {
     }
 
     /** Returns the followers that responded to this leader within the given time; empty if this node does not lead. */
-    public Set<String> answeredWithin(Duration time) {
+    public Set<String> followersRespondingWithin(Duration time) {
         RoleInfoProto role = division.getInfo().getRoleInfoProto();
         return role.getLeaderInfo().getFollowerInfoList().stream()
                 .filter(member -> member.getLastRpcElapsedTimeMs() <= time.toMillis())
@@ -126,13 +126,13 @@ public final class HostedGroup {
     }
 
     /** Returns the index of the last log entry, committed or not; -1 if the log is empty. */
-    public long logEnd() {
+    public long lastLogIndex() {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         return last == null ? -1 : last.getIndex();
     }
 
     /** Returns the term of the last log entry. The value increases across incarnations of the segment. */
-    public long logEndTerm() {
+    public long lastLogTerm() {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         return GroupIds.term(incarnation(), last == null ? 0 : last.getTerm());
     }
@@ -144,7 +144,7 @@ public final class HostedGroup {
      * @param leader the node id of the leader to replace
      * @return false if that node is no longer the leader, or if this replica has none of its entries
      */
-    public boolean stand(String leader) throws IOException {
+    public boolean startElection(String leader) throws IOException {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         if (last == null) {
             return false;
@@ -183,7 +183,7 @@ public final class HostedGroup {
     }
 
     public GroupState state() {
-        return new GroupState(segment, true, ready(), term(), leader(), members(), condition());
+        return new GroupState(segment, true, isLeaderReady(), persistedTerm(), leader(), members(), condition());
     }
 
     /**
@@ -198,7 +198,7 @@ public final class HostedGroup {
 
     private Condition condition() {
         LifeCycle.State state = lifeCycle();
-        if (stoppedBecause != null || state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION) {
+        if (stopReason != null || state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION) {
             return Condition.STOPPED;
         }
         if (machine.installing() || state.isPausingOrPaused()) {

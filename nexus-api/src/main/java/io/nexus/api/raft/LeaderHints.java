@@ -13,37 +13,37 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderHints {
     /** Ten heartbeat intervals. */
-    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long HINT_TTL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ConcurrentMap<Integer, Hint> hints = new ConcurrentHashMap<>();
-    private final LongSupplier nanos;
+    private final LongSupplier nanoClock;
 
     /** A reported leader, and the {@link System#nanoTime} at which the report arrived. */
-    public record Hint(long term, String nodeId, long saidNanos) {}
+    public record Hint(long term, String nodeId, long receivedNanos) {}
 
     public LeaderHints() {
         this(System::nanoTime);
     }
 
-    LeaderHints(LongSupplier nanos) {
-        this.nanos = nanos;
+    LeaderHints(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
     }
 
     /** Records that the node leads the segment in the given term. A hint with an older term is ignored. */
     public void learn(int segment, long term, String nodeId) {
-        Hint learnt = new Hint(term, nodeId, nanos.getAsLong());
-        hints.merge(segment, learnt, (known, given) -> given.term >= known.term ? given : known);
+        Hint reported = new Hint(term, nodeId, nanoClock.getAsLong());
+        hints.merge(segment, reported, (known, update) -> update.term >= known.term ? update : known);
     }
 
     /** Records a redirect, which has no term. It replaces the cached leader and keeps the cached term. */
     public void redirect(int segment, String nodeId) {
-        Hint learnt = new Hint(0, nodeId, nanos.getAsLong());
-        hints.merge(segment, learnt, (known, given) -> new Hint(known.term, given.nodeId, given.saidNanos));
+        Hint reported = new Hint(0, nodeId, nanoClock.getAsLong());
+        hints.merge(segment, reported, (known, update) -> new Hint(known.term, update.nodeId, update.receivedNanos));
     }
 
     /** Returns the hint for the segment, or null if there is none or it has expired. */
     public @Nullable Hint hint(int segment) {
         Hint hint = hints.get(segment);
-        return hint == null || nanos.getAsLong() - hint.saidNanos > KEPT_NANOS ? null : hint;
+        return hint == null || nanoClock.getAsLong() - hint.receivedNanos > HINT_TTL_NANOS ? null : hint;
     }
 }

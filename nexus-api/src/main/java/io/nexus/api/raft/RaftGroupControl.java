@@ -22,7 +22,7 @@ public interface RaftGroupControl {
     CompletableFuture<Void> addMember(int segment, NodeEntry node);
 
     /** Removes a voting replica, but never the leader or the last replica. Leader only. */
-    CompletableFuture<Void> dropMember(int segment, String nodeId);
+    CompletableFuture<Void> removeMember(int segment, String nodeId);
 
     /** Transfers leadership to another voting replica. Writes wait during the transfer. Leader only. */
     CompletableFuture<Void> transferLeadership(int segment, String nodeId);

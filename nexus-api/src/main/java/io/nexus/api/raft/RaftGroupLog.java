@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The log of one Raft group, as its batcher uses it. This interface hides Ratis from the batcher. */
 public interface RaftGroupLog {
     /** Returns whether this replica can accept a proposal now. Thread-safe and non-blocking. */
-    Standing standing();
+    LeaderStatus leaderStatus();
 
     /** Returns the node id of the leader, or null if this replica knows none. Thread-safe and non-blocking. */
     @Nullable
@@ -20,10 +20,10 @@ public interface RaftGroupLog {
      * <p>The callback is invoked exactly once, on any thread. That may be a Ratis thread that holds the group's lock,
      * so the callback must pass any real work to another thread.
      */
-    void propose(Batch batch, AnswerSink sink);
+    void propose(Batch batch, ProposalCallback callback);
 
     /** Whether a replica can accept proposals. */
-    enum Standing {
+    enum LeaderStatus {
         /** This replica leads and has applied everything that earlier leaders committed. */
         READY,
         /** This replica leads but cannot serve yet. */
@@ -43,7 +43,7 @@ public interface RaftGroupLog {
     }
 
     /** Receives the result of a proposal. Exactly one of the two methods is called. */
-    interface AnswerSink {
+    interface ProposalCallback {
         /** Reports that the batch was committed and applied. */
         void applied(BatchMessage.Result result);
 

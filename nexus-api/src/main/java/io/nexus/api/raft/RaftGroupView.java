@@ -10,7 +10,7 @@ public interface RaftGroupView {
 
     /** Returns the node id of the segment's leader according to the local replica or to heartbeats; null if unknown. */
     @Nullable
-    String owner(int segment);
+    String leader(int segment);
 
     /**
      * The state of one Raft group on this node.
@@ -29,11 +29,11 @@ public interface RaftGroupView {
             @Nullable String leaderId,
             List<String> members,
             Condition condition) {
-        private static final long OWN_BITS = 0xffff_ffffL;
+        private static final long RAFT_TERM_MASK = 0xffff_ffffL;
 
         /** Returns the plain Raft term, without the incarnation of the segment. */
-        public long ownTerm() {
-            return term & OWN_BITS;
+        public long raftTerm() {
+            return term & RAFT_TERM_MASK;
         }
     }
 

@@ -33,7 +33,7 @@ public interface StateMachineFactory {
         boolean installing();
 
         /** See {@link io.nexus.statemachine.engine.Engine#due}. */
-        List<Command> due(long nowMillis, int limit);
+        List<Command> dueCommands(long nowMillis, int limit);
 
         /** See {@link io.nexus.statemachine.engine.Engine#dedupWindowMillis}. */
         default long dedupWindowMillis(long nowMillis) {
@@ -41,7 +41,7 @@ public interface StateMachineFactory {
         }
 
         /** Makes a corrupt replica fetch the whole segment from another node before it applies the next entry. */
-        default void renew() {
+        default void refetch() {
             // A state machine that keeps no rows in the node's store has nothing to fetch.
         }
 
@@ -51,7 +51,7 @@ public interface StateMachineFactory {
         }
 
         /** See {@link EngineTurns#condemn}. */
-        default void condemn(String because) {
+        default void condemn(String reason) {
             // A state machine without an engine has no invariants.
         }
 

@@ -20,7 +20,7 @@ record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFac
     }
 
     @Override
-    public List<Command> due(long nowMillis, int limit) {
+    public List<Command> dueCommands(long nowMillis, int limit) {
         return machine.engine().due(nowMillis, limit);
     }
 
@@ -30,7 +30,7 @@ record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFac
     }
 
     @Override
-    public void renew() {
+    public void refetch() {
         machine.renew();
     }
 
@@ -40,8 +40,8 @@ record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFac
     }
 
     @Override
-    public void condemn(String because) {
-        machine.turns().condemn(because);
+    public void condemn(String reason) {
+        machine.turns().condemn(reason);
     }
 
     @Override

@@ -22,7 +22,7 @@ public record SubmitRefusal(SubmitFailure failure, @Nullable String leaderHint, 
     }
 
     /** Returns whether the command may take effect despite this refusal. */
-    public boolean unknown() {
+    public boolean outcomeUnknown() {
         return failure == SubmitFailure.UNKNOWN;
     }
 }

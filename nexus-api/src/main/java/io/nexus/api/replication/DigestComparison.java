@@ -56,7 +56,7 @@ public final class DigestComparison {
             }
         }
         forUs -= members.contains(cluster.selfId()) ? 0 : 1;
-        @Nullable String owner = groups.owner(segment);
+        @Nullable String owner = groups.leader(segment);
         return against.size() > forUs || (against.size() == forUs && owner != null && against.contains(owner));
     }
 

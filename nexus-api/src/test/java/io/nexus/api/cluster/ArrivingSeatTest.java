@@ -129,7 +129,7 @@ final class ArrivingSeatTest {
         }
 
         @Override
-        public CompletableFuture<Void> dropMember(int segment, String nodeId) {
+        public CompletableFuture<Void> removeMember(int segment, String nodeId) {
             return did("drop " + segment);
         }
 

@@ -33,7 +33,7 @@ public final class FakeGroups implements RaftGroupView {
     }
 
     @Override
-    public @Nullable String owner(int segment) {
+    public @Nullable String leader(int segment) {
         return group(segment).leaderId();
     }
 }

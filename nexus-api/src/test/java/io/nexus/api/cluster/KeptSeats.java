@@ -121,7 +121,7 @@ public abstract class KeptSeats {
         }
 
         @Override
-        public CompletableFuture<Void> dropMember(int segment, String nodeId) {
+        public CompletableFuture<Void> removeMember(int segment, String nodeId) {
             done.add("drop " + segment + " " + nodeId);
             return operation;
         }

@@ -119,10 +119,10 @@ final class MemberNode {
                 () -> Instant.now().plusMillis(clockOffMillis), System::nanoTime, ClockGuard.Settings.DEFAULT);
         clock = guard;
         MembershipSubsystem joined = new MembershipSubsystem(
-                new MembershipSubsystem.Base(identity, current, opened, entrance, threads),
+                new MembershipSubsystem.ClusterComponents(identity, current, opened, entrance, threads),
                 new LocalState(
                         identity.nodeId(), groups, store, segment -> !suspect.contains(segment), System::nanoTime),
-                new MembershipSubsystem.Ports(
+                new MembershipSubsystem.Dependencies(
                         new Control(),
                         (segment, id, command, deadline) -> meta.decide(command),
                         (segment, term, node) -> owners.put(segment, node),
@@ -203,7 +203,7 @@ final class MemberNode {
     }
 
     LeadershipCheck proof() {
-        return membership.proof();
+        return membership.leadershipCheck();
     }
 
     PeerReports reports() {
@@ -269,7 +269,7 @@ final class MemberNode {
         }
 
         @Override
-        public CompletableFuture<Void> dropMember(int segment, String nodeId) {
+        public CompletableFuture<Void> removeMember(int segment, String nodeId) {
             throw new AssertionError("what is tested here swaps members only");
         }
 

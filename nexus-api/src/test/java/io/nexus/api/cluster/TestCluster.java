@@ -74,7 +74,7 @@ public final class TestCluster implements AutoCloseable {
                 base.batching(),
                 base.forwarding(),
                 base.routing(),
-                base.housekeeping(),
+                base.expiry(),
                 base.snapshots(),
                 new LeaderBalancer.Limits(Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 1));
     }

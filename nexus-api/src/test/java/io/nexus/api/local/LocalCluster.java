@@ -259,7 +259,7 @@ public final class LocalCluster implements AutoCloseable {
         }
 
         @Override
-        public String owner(int segment) {
+        public String leader(int segment) {
             return router.hasLeader(segment) ? NODE : null;
         }
     }

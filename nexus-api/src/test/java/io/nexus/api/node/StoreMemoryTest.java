@@ -8,7 +8,7 @@ final class StoreMemoryTest {
     private static final long MIB = 1 << 20;
 
     private static long sum(StoreMemory memory) {
-        return memory.cache() + memory.unflushed() + memory.records();
+        return memory.cache() + memory.memtables() + memory.records();
     }
 
     @Test
@@ -16,8 +16,8 @@ final class StoreMemoryTest {
         for (long mib : new long[] {16, 128, 1000, 65_536}) {
             StoreMemory memory = StoreMemory.of(mib * MIB);
             assertThat(sum(memory)).isEqualTo(mib * MIB);
-            assertThat(memory.cache()).isGreaterThan(memory.unflushed());
-            assertThat(memory.unflushed()).isBetween(4 * MIB, 12 * MIB);
+            assertThat(memory.cache()).isGreaterThan(memory.memtables());
+            assertThat(memory.memtables()).isBetween(4 * MIB, 12 * MIB);
             assertThat(memory.records()).isBetween(2 * MIB, 32 * MIB);
         }
     }

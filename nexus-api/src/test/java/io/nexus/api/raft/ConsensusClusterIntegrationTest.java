@@ -120,7 +120,7 @@ class ConsensusClusterIntegrationTest {
     void overload_isRefusedAndEnds() throws Exception {
         SegmentBatcher.Limits small =
                 new SegmentBatcher.Limits(20, 2, 10_000, 2, 4, Duration.ofSeconds(10), 1, Duration.ZERO);
-        RaftTuning tuning = with(small, RaftTuning.DEFAULT.housekeeping());
+        RaftTuning tuning = with(small, RaftTuning.DEFAULT.expiry());
         try (TestCluster cluster = cluster(tuning, 1).found()) {
             TestNode owner = cluster.owner(0);
             cluster.nodes().forEach(node -> node.engine(0).slow(TimeUnit.MILLISECONDS.toNanos(200)));
@@ -197,7 +197,7 @@ class ConsensusClusterIntegrationTest {
                 answers.add(other.submit(1, i, LONG));
             }
 
-            leaving.consensus().handOver();
+            leaving.consensus().transferLeadership();
             leaving.close();
 
             for (CompletableFuture<CommandResult> answer : answers) {
@@ -229,9 +229,10 @@ class ConsensusClusterIntegrationTest {
             HostedGroup group = requireNonNull(leaving.groups().hosted(0));
             await("it to be missed")
                     .atMost(LONG)
-                    .until(() -> !group.answeredWithin(Duration.ofSeconds(1)).contains(deaf.id()));
+                    .until(() -> !group.followersRespondingWithin(Duration.ofSeconds(1))
+                            .contains(deaf.id()));
 
-            leaving.consensus().handOver();
+            leaving.consensus().transferLeadership();
 
             assertThat(leaving.leads(0)).isFalse();
             await("the heir").atMost(LONG).until(() -> heir.leads(0));
@@ -245,7 +246,7 @@ class ConsensusClusterIntegrationTest {
                 new LeaderBalancer.Limits(Duration.ofMillis(200), Duration.ofMillis(500), Duration.ofSeconds(3), 200);
         RaftTuning base = RaftTuning.DEFAULT;
         RaftTuning tuning = new RaftTuning(
-                base.batching(), base.forwarding(), base.routing(), base.housekeeping(), base.snapshots(), eager);
+                base.batching(), base.forwarding(), base.routing(), base.expiry(), base.snapshots(), eager);
         List<List<String>> seats =
                 List.of(List.of("a", "b", "c"), List.of("b", "c", "a"), List.of("c", "a", "b"), List.of("a", "c", "b"));
         try (TestCluster cluster = new TestCluster(directory, tuning, ABC, seats).found()) {
@@ -289,7 +290,7 @@ class ConsensusClusterIntegrationTest {
                         tuning.batching(),
                         tuning.forwarding(),
                         tuning.routing(),
-                        tuning.housekeeping(),
+                        tuning.expiry(),
                         tuning.snapshots(),
                         never),
                 ABC,

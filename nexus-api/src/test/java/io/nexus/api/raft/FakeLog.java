@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 /** A group's log that keeps proposals until the test answers them. Thread-safe. */
 public final class FakeLog implements RaftGroupLog {
     private final List<Proposal> proposals = new ArrayList<>();
-    private volatile Standing standing = Standing.READY;
+    private volatile LeaderStatus standing = LeaderStatus.READY;
     private volatile boolean answering;
     private volatile @Nullable String leader = "leader";
     private long seq;
 
-    public record Proposal(Batch batch, AnswerSink sink, Thread thread) {
+    public record Proposal(Batch batch, ProposalCallback sink, Thread thread) {
         public List<Long> ids() {
             return batch.commands().stream()
                     .map(envelope -> envelope.commandId())
@@ -30,7 +30,7 @@ public final class FakeLog implements RaftGroupLog {
         return this;
     }
 
-    public void standing(Standing now) {
+    public void standing(LeaderStatus now) {
         standing = now;
     }
 
@@ -64,7 +64,7 @@ public final class FakeLog implements RaftGroupLog {
     }
 
     @Override
-    public Standing standing() {
+    public LeaderStatus leaderStatus() {
         return standing;
     }
 
@@ -74,7 +74,7 @@ public final class FakeLog implements RaftGroupLog {
     }
 
     @Override
-    public void propose(Batch batch, AnswerSink sink) {
+    public void propose(Batch batch, ProposalCallback sink) {
         Proposal proposal = new Proposal(batch, sink, Thread.currentThread());
         synchronized (this) {
             proposals.add(proposal);

@@ -70,7 +70,7 @@ public final class TestNode implements Peers, AutoCloseable {
                 port,
                 cluster.overrides(),
                 segment -> 1);
-        RaftSubsystem.Collaborators with = new RaftSubsystem.Collaborators(
+        RaftSubsystem.Dependencies with = new RaftSubsystem.Dependencies(
                 this::machine,
                 step -> {},
                 this,
@@ -83,8 +83,8 @@ public final class TestNode implements Peers, AutoCloseable {
                 new Random(cluster.seed()));
         consensus = new RaftSubsystem(setup, with, cluster.tuning());
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", peerPort()))
-                .addService(consensus().endpoint())
-                .addService(consensus().succession())
+                .addService(consensus().forwardEndpoint())
+                .addService(consensus().failoverEndpoint())
                 .build()
                 .start();
         consensus().start();
@@ -128,8 +128,8 @@ public final class TestNode implements Peers, AutoCloseable {
         }
 
         @Override
-        public List<Command> due(long nowMillis, int limit) {
-            return machine.due(nowMillis, limit);
+        public List<Command> dueCommands(long nowMillis, int limit) {
+            return machine.dueCommands(nowMillis, limit);
         }
 
         @Override
@@ -173,7 +173,7 @@ public final class TestNode implements Peers, AutoCloseable {
     private void fatal(String what, Throwable cause) {
         RaftSubsystem ending = consensus;
         if (ending != null) {
-            ending.keepVotes();
+            ending.restoreVotes();
         }
         fatal.add(what + " " + cause);
     }

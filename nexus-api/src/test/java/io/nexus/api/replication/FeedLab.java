@@ -149,7 +149,7 @@ public final class FeedLab {
             }
 
             @Override
-            public @Nullable String owner(int segment) {
+            public @Nullable String leader(int segment) {
                 return owner;
             }
         };

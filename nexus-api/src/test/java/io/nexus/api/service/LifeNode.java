@@ -94,7 +94,7 @@ final class LifeNode {
         }
 
         @Override
-        public String owner(int segment) {
+        public String leader(int segment) {
             return null;
         }
     }

@@ -78,7 +78,7 @@ final class LateOrphans implements AutoCloseable {
                 && (here.incarnation() > now.number()
                         || (here.incarnation() == now.number() && here.nonce() == now.nonce()))
                 && !PendingOrphanStore.is(ports.store(), now.segment())
-                && ports.groups().owner(now.segment()) != null;
+                && ports.groups().leader(now.segment()) != null;
     }
 
     private void settle(LatePages.Page page, Incarnation now) throws IOException {

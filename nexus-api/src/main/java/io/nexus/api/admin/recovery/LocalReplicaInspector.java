@@ -72,7 +72,7 @@ final class LocalReplicaInspector {
                 .setIntact(intact.test(segment))
                 .setHosted(counts ? logs.incarnation(segment) : 0)
                 .setReady(group.leaderReady())
-                .setLogEnd(logs.logEnd(segment));
+                .setLogEnd(logs.lastLogIndex(segment));
         PendingOrphanStore.kept(files, segment)
                 .forEach(kept -> copy.addFindings(KeptFindings.newBuilder()
                         .setIncarnation(kept.incarnation())

@@ -86,7 +86,7 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
             return Optional.of("the announcement has invalid disk marks");
         }
         try {
-            return PeerAddresses.normal(node.peerAddr()).equals(node.peerAddr())
+            return PeerAddresses.normalize(node.peerAddr()).equals(node.peerAddr())
                     ? Optional.empty()
                     : Optional.of("the peer address " + node.peerAddr() + " is not in normal form");
         } catch (IllegalArgumentException e) {

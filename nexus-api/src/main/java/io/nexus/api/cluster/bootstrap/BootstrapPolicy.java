@@ -77,7 +77,7 @@ final class BootstrapPolicy {
         if (!reasons.isEmpty()) {
             return new Verdict(Action.WAIT, reasons, List.of());
         }
-        String founder = terms.peers().founder();
+        String founder = terms.peers().bootstrapNode();
         return founder.equals(terms.peers().self())
                 ? new Verdict(Action.DRAW, List.of(), List.of())
                 : new Verdict(Action.WAIT, List.of("waits for " + founder + " to found the cluster"), List.of());
@@ -137,10 +137,10 @@ final class BootstrapPolicy {
             return cluster + " already, but no majority of the peers does: start the others; or, if this node is not to"
                     + " join that cluster, give it another peer list";
         }
-        return terms.peers().founder().equals(terms.peers().self())
+        return terms.peers().bootstrapNode().equals(terms.peers().self())
                 ? cluster + ", which this node was founding when it lost its disk." + START_AGAIN
                 : cluster + ", which is being founded; waits for the offer of "
-                        + terms.peers().founder();
+                        + terms.peers().bootstrapNode();
     }
 
     /* --------------- accepted --------------- */

@@ -68,7 +68,7 @@ final class ConfigurationChangePlanner {
                     : null;
         }
         return old != null && members.containsAll(seated) && othersHaveTheRows(state, old)
-                ? ReplicaOperation.ofOthers("let a member go", segment, () -> control.dropMember(segment, old))
+                ? ReplicaOperation.ofOthers("let a member go", segment, () -> control.removeMember(segment, old))
                 : null;
     }
 

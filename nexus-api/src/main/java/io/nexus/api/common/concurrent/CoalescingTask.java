@@ -14,41 +14,41 @@ public final class CoalescingTask {
     private static final Logger LOG = LoggerFactory.getLogger(CoalescingTask.class);
 
     private final Executor executor;
-    private final Runnable step;
-    private final Runnable rejected;
-    private final AtomicInteger wakes = new AtomicInteger();
+    private final Runnable task;
+    private final Runnable onRejected;
+    private final AtomicInteger pendingWakeUps = new AtomicInteger();
 
     /**
      * Creates the task.
      *
-     * @param rejected runs on the waking thread if the executor rejects the task, as it does after shutdown
+     * @param onRejected runs on the waking thread if the executor rejects the task, as it does after shutdown
      */
-    public CoalescingTask(Executor executor, Runnable step, Runnable rejected) {
+    public CoalescingTask(Executor executor, Runnable task, Runnable onRejected) {
         this.executor = executor;
-        this.step = step;
-        this.rejected = rejected;
+        this.task = task;
+        this.onRejected = onRejected;
     }
 
     public void wake() {
-        if (wakes.getAndIncrement() == 0) {
+        if (pendingWakeUps.getAndIncrement() == 0) {
             try {
                 executor.execute(this::run);
             } catch (RejectedExecutionException shutDown) {
-                wakes.set(0);
-                rejected.run();
+                pendingWakeUps.set(0);
+                onRejected.run();
             }
         }
     }
 
     private void run() {
-        int seen = wakes.get();
+        int handled = pendingWakeUps.get();
         do {
             try {
-                step.run();
+                task.run();
             } catch (RuntimeException e) {
                 LOG.atError().setCause(e).log("A task failed; it will run again when it is next woken");
             }
-            seen = wakes.addAndGet(-seen);
-        } while (seen != 0);
+            handled = pendingWakeUps.addAndGet(-handled);
+        } while (handled != 0);
     }
 }

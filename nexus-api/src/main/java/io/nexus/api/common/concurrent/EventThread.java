@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * swallow, and drops tasks that are submitted after shutdown. Thread-safe.
  */
 public final class EventThread {
-    private static final Logger log = LoggerFactory.getLogger(EventThread.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EventThread.class);
 
     private final ScheduledExecutorService executor;
 
@@ -27,7 +27,7 @@ public final class EventThread {
     /** Queues the task, and returns false if the scheduler has been shut down. */
     public boolean run(Runnable task) {
         try {
-            executor.execute(() -> guarded(task));
+            executor.execute(() -> runAndLogFailure(task));
             return true;
         } catch (RejectedExecutionException stopped) {
             return false;
@@ -37,9 +37,9 @@ public final class EventThread {
     /** Runs the task once after the delay. */
     public void after(long millis, Runnable task) {
         try {
-            ScheduledFuture<?> unused = executor.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
+            ScheduledFuture<?> unused = executor.schedule(() -> runAndLogFailure(task), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopped) {
-            log.atDebug().log("Dropped a timer that was set after shutdown");
+            LOG.atDebug().log("Dropped a timer that was set after shutdown");
         }
     }
 
@@ -59,9 +59,9 @@ public final class EventThread {
     private void repeat(long initialDelayNanos, long intervalNanos, Runnable task) {
         try {
             ScheduledFuture<?> unused = executor.scheduleWithFixedDelay(
-                    () -> guarded(task), initialDelayNanos, intervalNanos, TimeUnit.NANOSECONDS);
+                    () -> runAndLogFailure(task), initialDelayNanos, intervalNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopped) {
-            log.atDebug().log("Dropped a timer that was set after shutdown");
+            LOG.atDebug().log("Dropped a timer that was set after shutdown");
         }
     }
 
@@ -71,11 +71,11 @@ public final class EventThread {
                 future.whenComplete((result, failure) -> run(() -> handler.accept(result, failure)));
     }
 
-    private static void guarded(Runnable task) {
+    private static void runAndLogFailure(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {
-            log.atError().setCause(e).log("A task failed unexpectedly");
+            LOG.atError().setCause(e).log("A task failed unexpectedly");
         }
     }
 }

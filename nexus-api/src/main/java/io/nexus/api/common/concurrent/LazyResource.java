@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * waiting: if the resource is in use, the using thread releases it when it has finished.
  */
 public final class LazyResource<T> implements AutoCloseable {
-    private static final long OPEN_SECONDS = 10;
+    private static final long OPEN_TIMEOUT_SECONDS = 10;
 
     private final Supplier<CompletableFuture<Optional<T>>> opener;
-    private final Consumer<T> free;
+    private final Consumer<T> release;
     private final ReentrantLock inUse = new ReentrantLock();
     private volatile boolean closed;
     private @Nullable T open;
@@ -28,57 +28,57 @@ public final class LazyResource<T> implements AutoCloseable {
      * Creates the holder.
      *
      * @param opener opens the resource; its future completes empty if the resource is unavailable
-     * @param free releases the resource
+     * @param release releases the resource
      */
-    public LazyResource(Supplier<CompletableFuture<Optional<T>>> opener, Consumer<T> free) {
+    public LazyResource(Supplier<CompletableFuture<Optional<T>>> opener, Consumer<T> release) {
         this.opener = opener;
-        this.free = free;
+        this.release = release;
     }
 
     /** Runs the task on the resource and returns its result; null if the resource is closed or cannot be opened. */
     public <R> @Nullable R use(Function<T, R> task) {
         inUse.lock();
         try {
-            T resource = closed ? null : opened();
+            T resource = closed ? null : openIfNeeded();
             return resource == null ? null : task.apply(resource);
         } finally {
             inUse.unlock();
-            freeIfClosed();
+            releaseIfClosed();
         }
     }
 
-    private @Nullable T opened() {
+    private @Nullable T openIfNeeded() {
         if (open == null) {
             CompletableFuture<Optional<T>> opening = opener.get();
             try {
-                open = opening.get(OPEN_SECONDS, TimeUnit.SECONDS).orElse(null);
+                open = opening.get(OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS).orElse(null);
             } catch (TimeoutException | ExecutionException e) {
-                abandon(opening);
+                releaseWhenOpened(opening);
             } catch (InterruptedException e) {
-                abandon(opening);
+                releaseWhenOpened(opening);
                 Thread.currentThread().interrupt();
             }
         }
         return open;
     }
 
-    private void abandon(CompletableFuture<Optional<T>> opening) {
-        CompletableFuture<Void> unused = opening.thenAccept(late -> late.ifPresent(free));
+    private void releaseWhenOpened(CompletableFuture<Optional<T>> opening) {
+        CompletableFuture<Void> unused = opening.thenAccept(late -> late.ifPresent(release));
     }
 
     @Override
     public void close() {
         closed = true;
-        freeIfClosed();
+        releaseIfClosed();
     }
 
-    private void freeIfClosed() {
+    private void releaseIfClosed() {
         if (closed && inUse.tryLock()) {
             try {
                 T resource = open;
                 open = null;
                 if (resource != null) {
-                    free.accept(resource);
+                    release.accept(resource);
                 }
             } finally {
                 inUse.unlock();

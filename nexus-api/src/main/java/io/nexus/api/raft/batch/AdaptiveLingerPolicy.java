@@ -14,52 +14,53 @@ package io.nexus.api.raft.batch;
  * <p>Guarded by the lock of {@link BatchScheduler}.
  */
 final class AdaptiveLingerPolicy {
-    private static final int WAITS = 16;
-    private static final int PAUSE_MIN = 64;
-    private static final int PAUSE_MAX = 2_048;
+    private static final int TRIAL_ROUNDS = 16;
+    private static final int MIN_BACKOFF_ROUNDS = 64;
+    private static final int MAX_BACKOFF_ROUNDS = 2_048;
     /** Lingering stays enabled if commands arrive more than this many times as fast after a response as before. */
-    private static final double FASTER = 2;
+    private static final double MIN_ARRIVAL_RATE_RATIO = 2;
 
-    private boolean waits = true;
-    private int wavesLeft = WAITS;
-    private int pause = PAUSE_MIN;
-    private long cameMeanwhile;
-    private long meanwhileNanos;
-    private long cameAfter;
-    private long afterNanos;
+    private boolean lingering = true;
+    private int roundsUntilDecision = TRIAL_ROUNDS;
+    private int backoffRounds = MIN_BACKOFF_ROUNDS;
+    private long arrivalsInFlight;
+    private long inFlightNanos;
+    private long arrivalsLingering;
+    private long lingeringNanos;
 
     /** Records the arrivals between the start of a round and its first response. */
-    void meanwhile(long commands, long nanos) {
-        cameMeanwhile += commands;
-        meanwhileNanos += nanos;
+    void recordInFlight(long commands, long nanos) {
+        arrivalsInFlight += commands;
+        inFlightNanos += nanos;
     }
 
     /** Records the arrivals during a linger period. */
-    void after(long commands, long nanos) {
-        cameAfter += commands;
-        afterNanos += nanos;
+    void recordLinger(long commands, long nanos) {
+        arrivalsLingering += commands;
+        lingeringNanos += nanos;
     }
 
     /** Returns whether to linger now. Call it at most once after each round, because it also counts the rounds. */
-    boolean areWorthWaiting() {
-        wavesLeft--;
-        if (wavesLeft > 0) {
-            return waits;
+    boolean shouldLinger() {
+        roundsUntilDecision--;
+        if (roundsUntilDecision > 0) {
+            return lingering;
         }
-        boolean isWorth = (double) cameAfter * meanwhileNanos > FASTER * cameMeanwhile * afterNanos;
-        if (!waits || isWorth) {
-            pause = waits ? PAUSE_MIN : pause;
-            waits = true;
-            wavesLeft = WAITS;
+        boolean callersReturn =
+                (double) arrivalsLingering * inFlightNanos > MIN_ARRIVAL_RATE_RATIO * arrivalsInFlight * lingeringNanos;
+        if (!lingering || callersReturn) {
+            backoffRounds = lingering ? MIN_BACKOFF_ROUNDS : backoffRounds;
+            lingering = true;
+            roundsUntilDecision = TRIAL_ROUNDS;
         } else {
-            waits = false;
-            wavesLeft = pause;
-            pause = Math.min(2 * pause, PAUSE_MAX);
+            lingering = false;
+            roundsUntilDecision = backoffRounds;
+            backoffRounds = Math.min(2 * backoffRounds, MAX_BACKOFF_ROUNDS);
         }
-        cameMeanwhile = 0;
-        meanwhileNanos = 0;
-        cameAfter = 0;
-        afterNanos = 0;
-        return waits;
+        arrivalsInFlight = 0;
+        inFlightNanos = 0;
+        arrivalsLingering = 0;
+        lingeringNanos = 0;
+        return lingering;
     }
 }

@@ -13,36 +13,36 @@ final class AttemptQueue {
     private final Queue<CommandAttempt> attempts = new ConcurrentLinkedQueue<>();
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicInteger callers = new AtomicInteger();
-    private final BatchScheduler waves;
+    private final BatchScheduler scheduler;
 
     /** Creates a queue that reports each command with a caller to the scheduler. */
-    AttemptQueue(BatchScheduler waves) {
-        this.waves = waves;
+    AttemptQueue(BatchScheduler scheduler) {
+        this.scheduler = scheduler;
     }
 
     /**
-     * Reserves a place for the attempt. The caller must follow with {@link #add} or {@link #drop}.
+     * Reserves a place for the attempt. The caller must follow with {@link #add} or {@link #release}.
      *
      * @return the number of attempts ahead of it
      */
-    int announce(CommandAttempt attempt) {
+    int reserve(CommandAttempt attempt) {
         int ahead = size.getAndIncrement();
         if (attempt.hasCaller()) {
             callers.incrementAndGet();
-            waves.arrived();
+            scheduler.commandQueued();
         }
         return ahead;
     }
 
-    void add(CommandAttempt announced) {
-        attempts.add(announced);
+    void add(CommandAttempt reserved) {
+        attempts.add(reserved);
     }
 
-    void drop(CommandAttempt announced) {
+    void release(CommandAttempt reserved) {
         size.decrementAndGet();
-        if (announced.hasCaller()) {
+        if (reserved.hasCaller()) {
             callers.decrementAndGet();
-            waves.taken();
+            scheduler.commandDequeued();
         }
     }
 
@@ -56,7 +56,7 @@ final class AttemptQueue {
     CommandAttempt poll() {
         CommandAttempt next = attempts.poll();
         if (next != null) {
-            drop(next);
+            release(next);
         }
         return next;
     }

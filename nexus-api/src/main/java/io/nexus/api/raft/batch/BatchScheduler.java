@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
  * lingers until as many commands are queued as were waiting or completed in the last round, or until a timeout. The
  * timeout is proportional to the average round time and to the CPU pressure, so a node with spare CPU does not linger.
  * A single caller, or the first one after an idle period, is not delayed either. If no segment is waiting,
- * {@link AdaptiveLingerPolicy} decides whether to linger; otherwise {@link #mayWait} does.
+ * {@link AdaptiveLingerPolicy} decides whether to linger; otherwise {@link #shouldLingerDespiteWaiters} does.
  *
  * <p><b>Slow rounds.</b> If a batch takes much longer than usual, for example because its Raft group has no quorum, the
  * next round starts without it.
@@ -34,93 +34,98 @@ import java.util.function.LongSupplier;
  */
 final class BatchScheduler {
     /** The linger timeout at full CPU pressure, as a multiple of the average round time. */
-    private static final double PATIENCE = 2.5;
+    private static final double LINGER_ROUND_TIME_FACTOR = 2.5;
     /** A round is slow once it has taken this many times the average round time, and at least the minimum below. */
-    private static final int SLOW = 4;
+    private static final int SLOW_ROUND_FACTOR = 4;
 
-    private static final long SLOW_MIN_NANOS = 50_000_000;
+    private static final long MIN_SLOW_ROUND_NANOS = 50_000_000;
     /** The scheduler stops lingering once a segment has waited for this many times the maximum linger time. */
-    private static final int TURN = 8;
+    private static final int MAX_WAIT_LINGER_FACTOR = 8;
     /** The number of commands that lingering must be expected to collect to justify delaying a waiting segment. */
-    private static final int MORE = 4;
+    private static final int MIN_EXPECTED_ARRIVALS = 4;
     /** The CPU pressure above which a round admits only a limited number of segments. */
-    private static final double SHORT = 0.5;
+    private static final double CPU_PRESSURE_THRESHOLD = 0.5;
     /** Each round contributes one part in this many to the moving average of the round time. */
     private static final int SMOOTHING_DIVISOR = 8;
 
-    private final Later later;
+    private final Timer timer;
     private final LongSupplier clock;
-    private final long gatherMaxNanos;
-    private final DoubleSupplier shortage;
-    private final int turnsMax;
+    private final long maxLingerNanos;
+    private final DoubleSupplier cpuPressure;
+    private final int maxSegmentsUnderPressure;
     /** The number of queued commands that have a caller, over all segments of this node. */
     private final AtomicInteger queued = new AtomicInteger();
     /** The number of commands with a caller that have arrived since the start. */
-    private final AtomicLong came = new AtomicLong();
+    private final AtomicLong arrivals = new AtomicLong();
     /** The number of queued commands that ends the current linger period; 0 while the scheduler is not lingering. */
-    private volatile int expected;
+    private volatile int lingerTarget;
 
     /** The wake callbacks of the segments that wait for a round, with the start of each wait, oldest first. */
-    private final Map<Runnable, Long> waiting = new LinkedHashMap<>();
+    private final Map<Runnable, Long> waitingSegments = new LinkedHashMap<>();
 
     private final Set<Runnable> admitted = new HashSet<>();
-    private long wave = 1;
-    private int underWay;
-    private int answered;
-    private boolean anyAnswered;
+    private long round = 1;
+    private int batchesInFlight;
+    private int completedCommands;
+    private boolean anyBatchCompleted;
     /** The number of queued commands when the round's first response arrived. */
-    private int others;
+    private int queuedAtFirstResponse;
 
-    private long leftNanos;
-    private long usualNanos;
-    private final AdaptiveLingerPolicy comebacks = new AdaptiveLingerPolicy();
+    private long roundStartNanos;
+    private long averageRoundNanos;
+    private final AdaptiveLingerPolicy lingerPolicy = new AdaptiveLingerPolicy();
     /** The arrival count at the start of the current round or linger period. */
-    private long cameBefore;
+    private long arrivalsAtPhaseStart;
 
-    private long waitingSince;
+    private long lingerStartNanos;
 
     /** Runs a task once after a delay, or immediately if the node is shutting down. Never blocks. */
     @FunctionalInterface
-    interface Later {
-        void run(Runnable task, long afterNanos);
+    interface Timer {
+        void run(Runnable task, long delayNanos);
     }
 
     /**
      * Creates a scheduler.
      *
      * @param clock returns nanoseconds, like {@link System#nanoTime}
-     * @param gatherMax the upper bound of the linger timeout
-     * @param shortage returns the CPU pressure, from 0 to 1; at 0 the scheduler never lingers
-     * @param turnsMax the number of segments that a round admits under CPU pressure
+     * @param maxLinger the upper bound of the linger timeout
+     * @param cpuPressure returns the CPU pressure, from 0 to 1; at 0 the scheduler never lingers
+     * @param maxSegmentsUnderPressure the number of segments that a round admits under CPU pressure
      */
-    BatchScheduler(Later later, LongSupplier clock, Duration gatherMax, DoubleSupplier shortage, int turnsMax) {
-        this.later = later;
+    BatchScheduler(
+            Timer timer,
+            LongSupplier clock,
+            Duration maxLinger,
+            DoubleSupplier cpuPressure,
+            int maxSegmentsUnderPressure) {
+        this.timer = timer;
         this.clock = clock;
-        this.shortage = shortage;
-        this.turnsMax = turnsMax;
-        this.gatherMaxNanos = gatherMax.toNanos();
+        this.cpuPressure = cpuPressure;
+        this.maxSegmentsUnderPressure = maxSegmentsUnderPressure;
+        this.maxLingerNanos = maxLinger.toNanos();
     }
 
     /** Records that a command was queued, and starts the next round if that completes the linger period. */
-    void arrived() {
-        came.incrementAndGet();
-        if (queued.incrementAndGet() < expected || expected == 0) {
+    void commandQueued() {
+        arrivals.incrementAndGet();
+        if (queued.incrementAndGet() < lingerTarget || lingerTarget == 0) {
             return;
         }
-        List<Runnable> leaving;
+        List<Runnable> toWake;
         synchronized (this) {
-            leaving = expected == 0 ? List.of() : next(clock.getAsLong());
+            toWake = lingerTarget == 0 ? List.of() : startRound(clock.getAsLong());
         }
-        leaving.forEach(Runnable::run);
+        toWake.forEach(Runnable::run);
     }
 
     /** Returns the number of commands with a caller that have arrived since the start. */
-    long came() {
-        return came.get();
+    long arrivals() {
+        return arrivals.get();
     }
 
     /** Records that a command left its queue. */
-    void taken() {
+    void commandDequeued() {
         queued.decrementAndGet();
     }
 
@@ -128,28 +133,28 @@ final class BatchScheduler {
      * Asks whether a segment may propose a batch now.
      *
      * @param wake identifies the segment; if the segment must wait, it is called when the segment is admitted
-     * @return the number of the round, which the caller must pass to {@link #answered}; 0 if the segment must wait
+     * @return the number of the round, which the caller must pass to {@link #completedCommands}; 0 if the segment must wait
      */
-    synchronized long admits(Runnable wake) {
+    synchronized long tryAdmit(Runnable wake) {
         if (admitted.remove(wake)) {
-            return wave;
+            return round;
         }
-        waiting.putIfAbsent(wake, clock.getAsLong());
-        if (expected > 0 || underWay > 0) {
+        waitingSegments.putIfAbsent(wake, clock.getAsLong());
+        if (lingerTarget > 0 || batchesInFlight > 0) {
             return 0;
         }
-        next(clock.getAsLong());
+        startRound(clock.getAsLong());
         admitted.remove(wake);
-        return wave;
+        return round;
     }
 
     /** Gives up the segment's place in the current round, if it has one, because it has nothing to propose. */
-    void forgo(Runnable wake) {
-        long left;
+    void releaseAdmission(Runnable wake) {
+        long admittedRound;
         synchronized (this) {
-            left = admitted.remove(wake) ? wave : 0;
+            admittedRound = admitted.remove(wake) ? round : 0;
         }
-        answered(left, 0);
+        batchCompleted(admittedRound, 0);
     }
 
     /**
@@ -157,106 +162,115 @@ final class BatchScheduler {
      *
      * @param commands the number of applied commands in the batch that have a caller
      */
-    void answered(long ofWave, int commands) {
-        List<Runnable> leaving = List.of();
-        long gatherNanos = 0;
+    void batchCompleted(long batchRound, int commands) {
+        List<Runnable> toWake = List.of();
+        long lingerNanos = 0;
         synchronized (this) {
-            if (ofWave != wave) {
+            if (batchRound != round) {
                 return; // the round was abandoned as slow
             }
             long now = clock.getAsLong();
-            if (answered == 0) {
-                others = queued.get(); // a later count would include callers that have already returned
+            if (completedCommands == 0) {
+                queuedAtFirstResponse = queued.get(); // a later count would include callers that have already returned
             }
-            if (!anyAnswered) {
-                anyAnswered = true;
-                comebacks.meanwhile(came.get() - cameBefore, now - leftNanos);
+            if (!anyBatchCompleted) {
+                anyBatchCompleted = true;
+                lingerPolicy.recordInFlight(arrivals.get() - arrivalsAtPhaseStart, now - roundStartNanos);
             }
-            answered += commands;
-            underWay--;
-            if (underWay > 0) {
+            completedCommands += commands;
+            batchesInFlight--;
+            if (batchesInFlight > 0) {
                 return;
             }
-            if (answered > 0) {
-                usualNanos = usualNanos == 0 ? now - leftNanos : averageWith(now - leftNanos);
-                gatherNanos = Math.min((long) (usualNanos * PATIENCE * shortage.getAsDouble()), gatherMaxNanos);
+            if (completedCommands > 0) {
+                averageRoundNanos = averageRoundNanos == 0 ? now - roundStartNanos : averageWith(now - roundStartNanos);
+                lingerNanos = Math.min(
+                        (long) (averageRoundNanos * LINGER_ROUND_TIME_FACTOR * cpuPressure.getAsDouble()),
+                        maxLingerNanos);
             }
-            boolean comeBack = gatherNanos > 0 && comebacks.areWorthWaiting();
-            if (gatherNanos > 0 && (waiting.isEmpty() ? comeBack : mayWait(now, gatherNanos))) {
-                expected = answered + others;
-                cameBefore = came.get();
-                waitingSince = now;
+            boolean callersReturn = lingerNanos > 0 && lingerPolicy.shouldLinger();
+            if (lingerNanos > 0
+                    && (waitingSegments.isEmpty() ? callersReturn : shouldLingerDespiteWaiters(now, lingerNanos))) {
+                lingerTarget = completedCommands + queuedAtFirstResponse;
+                arrivalsAtPhaseStart = arrivals.get();
+                lingerStartNanos = now;
             } else {
-                gatherNanos = 0;
-                leaving = next(now);
+                lingerNanos = 0;
+                toWake = startRound(now);
             }
         }
-        leaving.forEach(Runnable::run);
-        if (gatherNanos > 0) {
-            later.run(() -> gathered(ofWave), gatherNanos);
+        toWake.forEach(Runnable::run);
+        if (lingerNanos > 0) {
+            timer.run(() -> lingerTimedOut(batchRound), lingerNanos);
         }
     }
 
     /** Ends the linger period that followed the given round, unless it has already ended. */
-    private void gathered(long ofWave) {
-        List<Runnable> leaving;
+    private void lingerTimedOut(long batchRound) {
+        List<Runnable> toWake;
         synchronized (this) {
-            leaving = expected > 0 && ofWave == wave ? next(clock.getAsLong()) : List.of();
+            toWake = lingerTarget > 0 && batchRound == round ? startRound(clock.getAsLong()) : List.of();
         }
-        leaving.forEach(Runnable::run);
+        toWake.forEach(Runnable::run);
     }
 
     /** Starts the next round if the current one is slow. Called periodically. */
-    void look(long nowNanos) {
-        List<Runnable> leaving;
+    void abandonSlowRound(long nowNanos) {
+        List<Runnable> toWake;
         synchronized (this) {
-            boolean isSlow = nowNanos - leftNanos > Math.max(SLOW * usualNanos, SLOW_MIN_NANOS);
-            if (underWay == 0 || !isSlow) {
+            boolean isSlow =
+                    nowNanos - roundStartNanos > Math.max(SLOW_ROUND_FACTOR * averageRoundNanos, MIN_SLOW_ROUND_NANOS);
+            if (batchesInFlight == 0 || !isSlow) {
                 return;
             }
-            usualNanos = averageWith(nowNanos - leftNanos);
-            leaving = next(nowNanos, waiting.size()); // admit all segments: they have waited long enough
+            averageRoundNanos = averageWith(nowNanos - roundStartNanos);
+            toWake = startRound(nowNanos, waitingSegments.size()); // admit all segments: they have waited long enough
         }
-        leaving.forEach(Runnable::run);
+        toWake.forEach(Runnable::run);
     }
 
     /**
      * Returns whether to linger although segments are waiting. That pays only if enough commands are likely to arrive
      * and share an entry, and no segment has waited for long.
      */
-    private boolean mayWait(long nowNanos, long gatherNanos) {
-        long likely = (came.get() - cameBefore) * gatherNanos / Math.max(1, nowNanos - leftNanos);
-        return likely >= MORE && nowNanos - waiting.values().iterator().next() < TURN * gatherMaxNanos;
+    private boolean shouldLingerDespiteWaiters(long nowNanos, long lingerNanos) {
+        long expectedArrivals =
+                (arrivals.get() - arrivalsAtPhaseStart) * lingerNanos / Math.max(1, nowNanos - roundStartNanos);
+        return expectedArrivals >= MIN_EXPECTED_ARRIVALS
+                && nowNanos - waitingSegments.values().iterator().next() < MAX_WAIT_LINGER_FACTOR * maxLingerNanos;
     }
 
     /**
      * Starts the next round and returns the wake callbacks of the admitted segments. The caller must hold the lock, and
      * must run the callbacks after releasing it.
      */
-    private List<Runnable> next(long nowNanos) {
-        return next(nowNanos, shortage.getAsDouble() > SHORT ? turnsMax : waiting.size());
+    private List<Runnable> startRound(long nowNanos) {
+        return startRound(
+                nowNanos,
+                cpuPressure.getAsDouble() > CPU_PRESSURE_THRESHOLD ? maxSegmentsUnderPressure : waitingSegments.size());
     }
 
-    private List<Runnable> next(long nowNanos, int most) {
-        if (expected > 0) {
-            comebacks.after(came.get() - cameBefore, nowNanos - waitingSince);
+    private List<Runnable> startRound(long nowNanos, int maxSegments) {
+        if (lingerTarget > 0) {
+            lingerPolicy.recordLinger(arrivals.get() - arrivalsAtPhaseStart, nowNanos - lingerStartNanos);
         }
-        cameBefore = came.get();
-        List<Runnable> leaving = waiting.keySet().stream().limit(most).toList();
-        leaving.forEach(waiting::remove);
+        arrivalsAtPhaseStart = arrivals.get();
+        List<Runnable> toWake =
+                waitingSegments.keySet().stream().limit(maxSegments).toList();
+        toWake.forEach(waitingSegments::remove);
         admitted.clear();
-        admitted.addAll(leaving);
-        underWay = leaving.size();
-        wave++;
-        leftNanos = nowNanos;
-        expected = 0;
-        answered = 0;
-        anyAnswered = false;
-        others = 0;
-        return leaving;
+        admitted.addAll(toWake);
+        batchesInFlight = toWake.size();
+        round++;
+        roundStartNanos = nowNanos;
+        lingerTarget = 0;
+        completedCommands = 0;
+        anyBatchCompleted = false;
+        queuedAtFirstResponse = 0;
+        return toWake;
     }
 
     private long averageWith(long roundNanos) {
-        return (usualNanos * (SMOOTHING_DIVISOR - 1) + roundNanos) / SMOOTHING_DIVISOR;
+        return (averageRoundNanos * (SMOOTHING_DIVISOR - 1) + roundNanos) / SMOOTHING_DIVISOR;
     }
 }

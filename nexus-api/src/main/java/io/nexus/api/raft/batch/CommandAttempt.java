@@ -18,8 +18,8 @@ public final class CommandAttempt {
     private final Envelope envelope;
     private final byte[] encoded;
     private final long deadlineNanos;
-    private final Answers answers;
-    private final long sinceNanos = System.nanoTime();
+    private final Callback callback;
+    private final long createdNanos = System.nanoTime();
     private final AtomicInteger state = new AtomicInteger(QUEUED);
 
     /**
@@ -28,12 +28,12 @@ public final class CommandAttempt {
      * @param encoded the command as it is stored in the log; must not be modified afterwards
      * @param deadlineNanos the {@link System#nanoTime} after which the command must not be proposed
      */
-    public CommandAttempt(int segment, Envelope envelope, byte[] encoded, long deadlineNanos, Answers answers) {
+    public CommandAttempt(int segment, Envelope envelope, byte[] encoded, long deadlineNanos, Callback callback) {
         this.segment = segment;
         this.envelope = envelope;
         this.encoded = encoded;
         this.deadlineNanos = deadlineNanos;
-        this.answers = answers;
+        this.callback = callback;
     }
 
     public int segment() {
@@ -49,8 +49,8 @@ public final class CommandAttempt {
     }
 
     /** Returns the {@link System#nanoTime} at which the attempt was created. */
-    public long sinceNanos() {
-        return sinceNanos;
+    public long createdNanos() {
+        return createdNanos;
     }
 
     public long deadlineNanos() {
@@ -59,7 +59,7 @@ public final class CommandAttempt {
 
     /** Returns whether a client waits for the response. Such a client may send its next command right afterwards. */
     boolean hasCaller() {
-        return answers.isCaller();
+        return callback.hasCaller();
     }
 
     /** Claims the attempt for sending, after which the command may take effect. Returns false if it was withdrawn. */
@@ -75,22 +75,22 @@ public final class CommandAttempt {
         return state.compareAndSet(QUEUED, WITHDRAWN);
     }
 
-    public void decided(CommandResult decided) {
-        answers.decided(this, decided);
+    public void applied(CommandResult result) {
+        callback.applied(this, result);
     }
 
     public void refused(SubmitRefusal refusal) {
-        answers.refused(this, refusal);
+        callback.refused(this, refusal);
     }
 
     /** Receives the result of an attempt, at most once and on any thread. Must not block or throw. */
-    public interface Answers {
-        void decided(CommandAttempt attempt, CommandResult decided);
+    public interface Callback {
+        void applied(CommandAttempt attempt, CommandResult result);
 
         void refused(CommandAttempt attempt, SubmitRefusal refusal);
 
         /** Returns false for commands that the node proposes by itself, such as lease expiry. */
-        default boolean isCaller() {
+        default boolean hasCaller() {
             return true;
         }
     }

@@ -10,34 +10,34 @@ import java.util.concurrent.TimeUnit;
  * any thread may read.
  */
 final class CpuPressureMonitor {
-    private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     /** CPU load at or below which the pressure is 0. */
-    private static final double FREE = 0.6;
+    private static final double LOW_CPU_LOAD = 0.6;
 
     /** CPU load at or above which the pressure is 1. */
-    private static final double FULL = 0.85;
+    private static final double HIGH_CPU_LOAD = 0.85;
     /** Each sample contributes one part in this many to the moving average of the load. */
     private static final int SMOOTHING_DIVISOR = 4;
 
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-    private long lookedNanos = System.nanoTime();
-    private double load = 1;
-    private volatile double shortage = 1;
+    private long lastSampleNanos = System.nanoTime();
+    private double averageLoad = 1;
+    private volatile double pressure = 1;
 
-    double shortage() {
-        return shortage;
+    double pressure() {
+        return pressure;
     }
 
     /** Samples the CPU load if the sample interval has passed. Must be called more often than that. */
-    void look(long nowNanos) {
-        if (nowNanos - lookedNanos < EVERY_NANOS) {
+    void sample(long nowNanos) {
+        if (nowNanos - lastSampleNanos < SAMPLE_INTERVAL_NANOS) {
             return;
         }
-        lookedNanos = nowNanos;
-        double seen = system.getCpuLoad();
-        if (seen >= 0) { // negative if the platform does not report the load
-            load = (load * (SMOOTHING_DIVISOR - 1) + seen) / SMOOTHING_DIVISOR;
-            shortage = Math.min(1, Math.max(0, (load - FREE) / (FULL - FREE)));
+        lastSampleNanos = nowNanos;
+        double currentLoad = system.getCpuLoad();
+        if (currentLoad >= 0) { // negative if the platform does not report the load
+            averageLoad = (averageLoad * (SMOOTHING_DIVISOR - 1) + currentLoad) / SMOOTHING_DIVISOR;
+            pressure = Math.min(1, Math.max(0, (averageLoad - LOW_CPU_LOAD) / (HIGH_CPU_LOAD - LOW_CPU_LOAD)));
         }
     }
 }

@@ -33,38 +33,44 @@ import java.util.random.RandomGenerator;
  * <p>Called by one thread at a time.
  */
 public final class ExpiryScheduler {
-    private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PROPOSAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long CLIENT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The fraction of each limit that a round uses while clients are active and CPU is spare. */
-    private static final double SHARE_MAX = 0.25;
+    private static final double MAX_LIMIT_FRACTION = 0.25;
     /** The smallest fraction, which applies while clients are active and CPU is scarce. */
-    private static final double SHARE_MIN = 0.025;
+    private static final double MIN_LIMIT_FRACTION = 0.025;
 
     private final RatisGroups groups;
     private final SegmentBatchers batchers;
-    private final TimestampSource stamps;
+    private final TimestampSource timestamps;
     private final RandomGenerator random;
     private final Limits limits;
     private final ConsensusMetrics metrics;
-    private final Map<Integer, Watch> watches = new HashMap<>();
-    private int turn;
-    private long calls;
-    private long calledNanos = System.nanoTime();
+    private final Map<Integer, SegmentState> states = new HashMap<>();
+    private int rotation;
+    private long lastArrivalCount;
+    private long lastArrivalNanos = System.nanoTime();
 
     /**
      * The intervals and size limits of expiry.
      *
-     * @param pace the interval between rounds while leases are expiring
-     * @param calm the interval between rounds at other times
-     * @param every the interval between scans of a segment that has no backlog
-     * @param dueMax the maximum number of leases in one round, over all segments
-     * @param sliceMax the maximum number of leases of one segment in one round; a client may have to wait for one such
+     * @param busyInterval the interval between rounds while leases are expiring
+     * @param idleInterval the interval between rounds at other times
+     * @param scanInterval the interval between scans of a segment that has no backlog
+     * @param maxLeasesPerRound the maximum number of leases in one round, over all segments
+     * @param maxLeasesPerSlice the maximum number of leases of one segment in one round; a client may have to wait for one such
      *     slice
-     * @param queueMax a segment with more queued commands is skipped
+     * @param maxQueueLength a segment with more queued commands is skipped
      * @param tickAfter the time without a log entry after which a tick is proposed
      */
     public record Limits(
-            Duration pace, Duration calm, Duration every, int dueMax, int sliceMax, int queueMax, Duration tickAfter) {
+            Duration busyInterval,
+            Duration idleInterval,
+            Duration scanInterval,
+            int maxLeasesPerRound,
+            int maxLeasesPerSlice,
+            int maxQueueLength,
+            Duration tickAfter) {
         public static final Limits DEFAULT = new Limits(
                 Duration.ofMillis(25),
                 Duration.ofMillis(100),
@@ -78,13 +84,13 @@ public final class ExpiryScheduler {
     public ExpiryScheduler(
             RatisGroups groups,
             SegmentBatchers batchers,
-            TimestampSource stamps,
+            TimestampSource timestamps,
             RandomGenerator random,
             Limits limits,
             ConsensusMetrics metrics) {
         this.groups = groups;
         this.batchers = batchers;
-        this.stamps = stamps;
+        this.timestamps = timestamps;
         this.random = random;
         this.limits = limits;
         this.metrics = metrics;
@@ -96,33 +102,37 @@ public final class ExpiryScheduler {
      * @return the delay until the next round
      */
     public Duration round(long nowNanos) {
-        OptionalLong now = stamps.millis();
+        OptionalLong now = timestamps.millis();
         if (now.isPresent()) {
             round(nowNanos, now.getAsLong());
         }
-        return watches.values().stream().anyMatch(Watch::isBusy) ? limits.pace : limits.calm;
+        return states.values().stream().anyMatch(SegmentState::isBusy) ? limits.busyInterval : limits.idleInterval;
     }
 
     private void round(long nowNanos, long nowMillis) {
         List<HostedGroup> hosted = List.copyOf(groups.hosted());
-        double share = isQuiet(nowNanos) ? 1 : Math.max(SHARE_MIN, SHARE_MAX * (1 - batchers.shortage()));
-        int left = (int) Math.ceil(limits.dueMax * share);
-        int slice = (int) Math.ceil(limits.sliceMax * share);
-        turn++; // rotates the segment that goes first
-        watches.keySet().retainAll(hosted.stream().map(HostedGroup::segment).toList());
-        for (int i = 0; i < hosted.size() && left > 0; i++) {
-            HostedGroup group = hosted.get(Math.floorMod(turn + i, hosted.size()));
-            Watch watch = watches.computeIfAbsent(group.segment(), segment -> new Watch());
-            watch.observe(group.appliedIndex(), nowNanos);
-            if (!group.ready()) {
-                watch.hasMore = false; // the backlog is the new leader's job
+        double fraction = areClientsIdle(nowNanos)
+                ? 1
+                : Math.max(MIN_LIMIT_FRACTION, MAX_LIMIT_FRACTION * (1 - batchers.cpuPressure()));
+        int budget = (int) Math.ceil(limits.maxLeasesPerRound * fraction);
+        int slice = (int) Math.ceil(limits.maxLeasesPerSlice * fraction);
+        rotation++; // rotates the segment that goes first
+        states.keySet().retainAll(hosted.stream().map(HostedGroup::segment).toList());
+        for (int i = 0; i < hosted.size() && budget > 0; i++) {
+            HostedGroup group = hosted.get(Math.floorMod(rotation + i, hosted.size()));
+            SegmentState state = states.computeIfAbsent(group.segment(), segment -> new SegmentState());
+            state.observe(group.appliedIndex(), nowNanos);
+            if (!group.isLeaderReady()) {
+                state.hasBacklog = false; // the backlog is the new leader's job
             }
             SegmentBatcher batcher = batchers.get(group.segment());
-            if (batcher != null && watch.underWay.get() > 0) {
+            if (batcher != null && state.inFlight.get() > 0) {
                 batcher.wake(); // no client command has flushed the previous slice
             }
-            if (batcher != null && hasTime(group, batcher, watch) && watch.isTime(nowNanos, limits.every)) {
-                left -= look(group, batcher, watch, Math.min(left, slice), nowNanos, nowMillis);
+            if (batcher != null
+                    && canPropose(group, batcher, state)
+                    && state.isScanDue(nowNanos, limits.scanInterval)) {
+                budget -= proposeDue(group, batcher, state, Math.min(budget, slice), nowNanos, nowMillis);
             }
         }
     }
@@ -131,95 +141,96 @@ public final class ExpiryScheduler {
      * Returns whether no client command has arrived for a while. One round without arrivals is not enough, because all
      * clients may be waiting for responses.
      */
-    private boolean isQuiet(long nowNanos) {
-        long callsNow = batchers.calls();
-        if (callsNow != calls) {
-            calls = callsNow;
-            calledNanos = nowNanos;
+    private boolean areClientsIdle(long nowNanos) {
+        long arrivalCount = batchers.clientArrivals();
+        if (arrivalCount != lastArrivalCount) {
+            lastArrivalCount = arrivalCount;
+            lastArrivalNanos = nowNanos;
         }
-        return nowNanos - calledNanos > QUIET_NANOS;
+        return nowNanos - lastArrivalNanos > CLIENT_IDLE_NANOS;
     }
 
-    private boolean hasTime(HostedGroup group, SegmentBatcher batcher, Watch watch) {
-        return group.ready() && watch.underWay.get() == 0 && batcher.queued() <= limits.queueMax;
+    private boolean canPropose(HostedGroup group, SegmentBatcher batcher, SegmentState state) {
+        return group.isLeaderReady() && state.inFlight.get() == 0 && batcher.queued() <= limits.maxQueueLength;
     }
 
     /** Proposes the segment's due expiries or a tick, and returns the number of leases proposed for expiry. */
-    private int look(HostedGroup group, SegmentBatcher batcher, Watch watch, int limit, long nowNanos, long nowMillis) {
-        List<Command> due = group.machine().due(nowMillis, limit);
-        due.forEach(command -> propose(batcher, command, watch, nowNanos));
-        int leases = due.stream().mapToInt(ExpiryScheduler::leases).sum();
-        watch.looked(nowNanos, leases >= limit);
+    private int proposeDue(
+            HostedGroup group, SegmentBatcher batcher, SegmentState state, int limit, long nowNanos, long nowMillis) {
+        List<Command> due = group.machine().dueCommands(nowMillis, limit);
+        due.forEach(command -> propose(batcher, command, state, nowNanos));
+        int leases = due.stream().mapToInt(ExpiryScheduler::leaseCount).sum();
+        state.recordScan(nowNanos, leases >= limit);
         if (!due.isEmpty()) {
-            metrics.housekeeping("expire");
-        } else if (nowNanos - watch.changedNanos > limits.tickAfter.toNanos()) {
-            propose(batcher, new Tick(), watch, nowNanos);
-            metrics.housekeeping("tick");
+            metrics.internalCommand("expire");
+        } else if (nowNanos - state.lastEntryNanos > limits.tickAfter.toNanos()) {
+            propose(batcher, new Tick(), state, nowNanos);
+            metrics.internalCommand("tick");
         }
         return leases;
     }
 
-    private static int leases(Command command) {
+    private static int leaseCount(Command command) {
         return command instanceof Expire expire ? expire.units().length : 0;
     }
 
-    private void propose(SegmentBatcher batcher, Command command, Watch watch, long nowNanos) {
+    private void propose(SegmentBatcher batcher, Command command, SegmentState state, long nowNanos) {
         Envelope envelope = new Envelope(random.nextLong(), command);
-        watch.underWay.incrementAndGet();
+        state.inFlight.incrementAndGet();
         batcher.offer(new CommandAttempt(
-                batcher.segment(), envelope, CommandCodec.encode(command), nowNanos + DEADLINE_NANOS, watch));
+                batcher.segment(), envelope, CommandCodec.encode(command), nowNanos + PROPOSAL_TIMEOUT_NANOS, state));
     }
 
     /**
      * The expiry state of one segment. Outcomes are ignored, because a later scan finds any lease that is still due.
      */
-    private static final class Watch implements CommandAttempt.Answers {
-        private final AtomicInteger underWay = new AtomicInteger();
+    private static final class SegmentState implements CommandAttempt.Callback {
+        private final AtomicInteger inFlight = new AtomicInteger();
         private long appliedIndex = -1;
-        private long changedNanos;
-        private long lookedNanos;
-        private boolean looked;
-        private boolean hasMore;
+        private long lastEntryNanos;
+        private long lastScanNanos;
+        private boolean scanned;
+        private boolean hasBacklog;
 
         /** Returns whether the segment has a backlog or its scan interval has passed. */
-        boolean isTime(long nowNanos, Duration every) {
-            return !looked || hasMore || nowNanos - lookedNanos >= every.toNanos();
+        boolean isScanDue(long nowNanos, Duration scanInterval) {
+            return !scanned || hasBacklog || nowNanos - lastScanNanos >= scanInterval.toNanos();
         }
 
         boolean isBusy() {
-            return hasMore || underWay.get() > 0;
+            return hasBacklog || inFlight.get() > 0;
         }
 
         /**
          * Records a scan.
          *
-         * @param more whether the scan reached its limit, so that more leases may be due
+         * @param backlog whether the scan reached its limit, so that more leases may be due
          */
-        void looked(long nowNanos, boolean more) {
-            looked = true;
-            lookedNanos = nowNanos;
-            hasMore = more;
+        void recordScan(long nowNanos, boolean backlog) {
+            scanned = true;
+            lastScanNanos = nowNanos;
+            hasBacklog = backlog;
         }
 
         void observe(long applied, long nowNanos) {
             if (applied != appliedIndex) {
                 appliedIndex = applied;
-                changedNanos = nowNanos;
+                lastEntryNanos = nowNanos;
             }
         }
 
         @Override
-        public void decided(CommandAttempt attempt, CommandResult decided) {
-            underWay.decrementAndGet();
+        public void applied(CommandAttempt attempt, CommandResult result) {
+            inFlight.decrementAndGet();
         }
 
         @Override
         public void refused(CommandAttempt attempt, SubmitRefusal refusal) {
-            underWay.decrementAndGet();
+            inFlight.decrementAndGet();
         }
 
         @Override
-        public boolean isCaller() {
+        public boolean hasCaller() {
             return false;
         }
     }

@@ -11,47 +11,49 @@ import java.time.Duration;
  * out, but a deadline counted from the time of reading would still let them take effect, possibly undoing a newer
  * allocation of the same subscriber. A refusal changes nothing, and a client that is still waiting retries.
  *
- * <p>One thread calls {@link #beat} continuously. Any thread may call {@link #refuses}.
+ * <p>One thread calls {@link #tick} continuously. Any thread may call {@link #refuses}.
  */
 public final class PauseGuard {
     private final ConsensusMetrics metrics;
-    private final long pauseNanos;
-    private final long refuseNanos;
+    private final long minPauseNanos;
+    private final long refusalPeriodNanos;
     private volatile boolean started;
-    private volatile long beatNanos;
+    private volatile long lastTickNanos;
     private volatile long resumedNanos;
     private volatile boolean resumed;
 
     /**
      * The thresholds of the guard.
      *
-     * @param pause a longer gap between two ticks counts as a pause; must exceed the scheduling delays of a busy
+     * @param minPause a longer gap between two ticks counts as a pause; must exceed the scheduling delays of a busy
      *     machine
-     * @param refuse how long to refuse writes after a pause; must be enough to drain the socket buffers
+     * @param refusalPeriod how long to refuse writes after a pause; must be enough to drain the socket buffers
      */
-    public record Limits(Duration pause, Duration refuse) {
+    public record Limits(Duration minPause, Duration refusalPeriod) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(2), Duration.ofSeconds(1));
     }
 
     public PauseGuard(Limits limits, ConsensusMetrics metrics) {
         this.metrics = metrics;
-        this.pauseNanos = limits.pause.toNanos();
-        this.refuseNanos = limits.refuse.toNanos();
+        this.minPauseNanos = limits.minPause.toNanos();
+        this.refusalPeriodNanos = limits.refusalPeriod.toNanos();
     }
 
     /** Records that the process is running. The first call activates the guard. */
-    public void beat(long nowNanos) {
-        if (started && nowNanos - beatNanos > pauseNanos) {
+    public void tick(long nowNanos) {
+        if (started && nowNanos - lastTickNanos > minPauseNanos) {
             resumedNanos = nowNanos;
             resumed = true;
             metrics.paused();
         }
-        beatNanos = nowNanos;
+        lastTickNanos = nowNanos;
         started = true;
     }
 
     /** Returns whether a request that is read now may have been buffered during a pause. */
     public boolean refuses(long nowNanos) {
-        return started && (nowNanos - beatNanos > pauseNanos || (resumed && nowNanos - resumedNanos < refuseNanos));
+        return started
+                && (nowNanos - lastTickNanos > minPauseNanos
+                        || (resumed && nowNanos - resumedNanos < refusalPeriodNanos));
     }
 }

@@ -3,7 +3,7 @@ package io.nexus.api.raft.batch;
 import io.nexus.api.common.concurrent.CoalescingTask;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.RaftGroupLog;
-import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.RaftGroupLog.LeaderStatus;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.TimestampSource;
@@ -35,50 +35,50 @@ public final class SegmentBatcher {
     private final int segment;
     private final RaftGroupLog log;
     private final Executor replies;
-    private final TimestampSource stamps;
+    private final TimestampSource timestamps;
     private final Limits limits;
     private final ConsensusMetrics metrics;
 
     private final AttemptQueue queue;
 
-    private final CoalescingTask stepping;
-    private final BatchScheduler waves;
+    private final CoalescingTask proposeTask;
+    private final BatchScheduler scheduler;
     /** The scheduler identifies the segment by this callback, so it must always be the same object. */
-    private final Runnable waking = this::wake;
+    private final Runnable wakeCallback = this::wake;
     /** True while the batcher waits for the next round. New commands then wake it only if they fill a batch. */
-    private volatile boolean awaitsWave;
+    private volatile boolean awaitsRound;
     /** The batches that the log has not responded to, including those that have timed out. */
-    private final Set<Flight> flights = ConcurrentHashMap.newKeySet();
+    private final Set<ProposedBatch> outstanding = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger inFlight = new AtomicInteger();
     /** Moving average of the time from proposal to response; 0 before the first response. */
-    private volatile long batchNanos;
+    private volatile long averageBatchNanos;
 
     /** Whether the most recently offered command came from a client, which suggests that another will follow soon. */
-    private volatile boolean called;
+    private volatile boolean lastOfferHadCaller;
 
     private volatile boolean closed;
     /** Keeps the timestamps of this batcher's entries from decreasing. Used only on the proposer executor. */
-    private long lastStampMillis;
+    private long lastTimestampMillis;
 
     SegmentBatcher(
             int segment,
             RaftGroupLog log,
             Executor proposer,
-            BatchScheduler waves,
+            BatchScheduler scheduler,
             Executor replies,
-            TimestampSource stamps,
+            TimestampSource timestamps,
             Limits limits,
             ConsensusMetrics metrics) {
         this.segment = segment;
         this.log = log;
         this.replies = replies;
-        this.stamps = stamps;
+        this.timestamps = timestamps;
         this.limits = limits;
         this.metrics = metrics;
-        this.waves = waves;
-        this.queue = new AttemptQueue(waves);
-        this.stepping = new CoalescingTask(proposer, this::step, () -> {
+        this.scheduler = scheduler;
+        this.queue = new AttemptQueue(scheduler);
+        this.proposeTask = new CoalescingTask(proposer, this::processQueue, () -> {
             closed = true;
             refuseQueue(SubmitRefusal.of(SubmitFailure.CLOSED));
         });
@@ -87,25 +87,25 @@ public final class SegmentBatcher {
     /**
      * The size and time limits of batching.
      *
-     * @param queueMax the maximum number of queued commands
-     * @param batchCommandsMax the maximum number of commands in one log entry
-     * @param batchBytesMax the maximum encoded size of the commands in one log entry; a single command may exceed it
-     * @param inFlightMax the maximum number of batches in flight
-     * @param unansweredMax the number of batches without a response, including timed-out ones, at which the batcher
+     * @param maxQueueLength the maximum number of queued commands
+     * @param maxBatchCommands the maximum number of commands in one log entry
+     * @param maxBatchBytes the maximum encoded size of the commands in one log entry; a single command may exceed it
+     * @param maxInFlight the maximum number of batches in flight
+     * @param maxOutstanding the number of batches without a response, including timed-out ones, at which the batcher
      *     refuses commands as NOT_READY
-     * @param answerTimeout the time after which the outcome of a batch is reported as unknown
-     * @param besideMin the queue length at which a batch counts as full, and may be proposed while another is in flight
-     * @param gatherMax the longest time that a batch lingers for returning clients
+     * @param responseTimeout the time after which the outcome of a batch is reported as unknown
+     * @param fullBatchCommands the queue length at which a batch counts as full, and may be proposed while another is in flight
+     * @param maxLinger the longest time that a batch lingers for returning clients
      */
     public record Limits(
-            int queueMax,
-            int batchCommandsMax,
-            int batchBytesMax,
-            int inFlightMax,
-            int unansweredMax,
-            Duration answerTimeout,
-            int besideMin,
-            Duration gatherMax) {
+            int maxQueueLength,
+            int maxBatchCommands,
+            int maxBatchBytes,
+            int maxInFlight,
+            int maxOutstanding,
+            Duration responseTimeout,
+            int fullBatchCommands,
+            Duration maxLinger) {
         public static final Limits DEFAULT =
                 new Limits(8_192, 512, 128 << 10, 2, 4, Duration.ofSeconds(3), 512, Duration.ofMillis(30));
     }
@@ -130,39 +130,39 @@ public final class SegmentBatcher {
      * so that it needs no log entry of its own.
      */
     public void offer(CommandAttempt attempt) {
-        Standing standing = closed ? Standing.CLOSED : log.standing();
-        if (standing != Standing.READY) {
-            attempt.refused(SubmitRefusal.of(standing.failure(), log.leader()));
+        LeaderStatus status = closed ? LeaderStatus.CLOSED : log.leaderStatus();
+        if (status != LeaderStatus.READY) {
+            attempt.refused(SubmitRefusal.of(status.failure(), log.leader()));
             return;
         }
-        int ahead = queue.announce(attempt);
-        boolean leaves = attempt.hasCaller() || !called;
-        called = attempt.hasCaller();
-        long waitNanos = waitNanos(ahead);
-        if (ahead >= limits.queueMax || tooLate(attempt, ahead, waitNanos)) {
-            queue.drop(attempt);
+        int ahead = queue.reserve(attempt);
+        boolean triggersBatch = attempt.hasCaller() || !lastOfferHadCaller;
+        lastOfferHadCaller = attempt.hasCaller();
+        long waitNanos = estimateWaitNanos(ahead);
+        if (ahead >= limits.maxQueueLength || wouldMissDeadline(attempt, ahead, waitNanos)) {
+            queue.release(attempt);
             metrics.overloaded();
             attempt.refused(SubmitRefusal.overloaded(retryAfterMillis(waitNanos)));
             return;
         }
         queue.add(attempt);
-        if (ahead + 1 >= limits.besideMin || (leaves && inFlight.get() == 0 && !awaitsWave)) {
+        if (ahead + 1 >= limits.fullBatchCommands || (triggersBatch && inFlight.get() == 0 && !awaitsRound)) {
             wake(); // otherwise the next response or the next round wakes the batcher
         }
     }
 
     /** Reports an unknown outcome for each batch that has timed out. Called periodically by one thread. */
-    void expire(long nowNanos) {
-        for (Flight flight : flights) {
-            if (nowNanos - flight.proposedNanos > limits.answerTimeout.toNanos()) {
-                settle(flight, SubmitRefusal.of(SubmitFailure.UNKNOWN));
+    void failTimedOutBatches(long nowNanos) {
+        for (ProposedBatch proposed : outstanding) {
+            if (nowNanos - proposed.proposedNanos > limits.responseTimeout.toNanos()) {
+                complete(proposed, SubmitRefusal.of(SubmitFailure.UNKNOWN));
             }
         }
     }
 
     /** Schedules another pass over the queue. Must be called when the replica's leader status changes. */
     void wake() {
-        stepping.wake();
+        proposeTask.wake();
     }
 
     /** Refuses all queued and future commands. Batches in flight still deliver their results. */
@@ -171,58 +171,59 @@ public final class SegmentBatcher {
         wake();
     }
 
-    private void step() {
-        awaitsWave = false;
+    private void processQueue() {
+        awaitsRound = false;
         propose();
-        if (!awaitsWave) {
-            waves.forgo(waking);
+        if (!awaitsRound) {
+            scheduler.releaseAdmission(wakeCallback);
         }
     }
 
     private void propose() {
         while (!queue.isEmpty()) {
-            Standing standing = closed ? Standing.CLOSED : log.standing();
-            if (standing != Standing.READY) {
-                refuseQueue(SubmitRefusal.of(standing.failure(), log.leader()));
+            LeaderStatus status = closed ? LeaderStatus.CLOSED : log.leaderStatus();
+            if (status != LeaderStatus.READY) {
+                refuseQueue(SubmitRefusal.of(status.failure(), log.leader()));
             } else if (isBusy()) {
                 return; // the next response wakes the batcher
-            } else if (flights.size() >= limits.unansweredMax) {
+            } else if (outstanding.size() >= limits.maxOutstanding) {
                 refuseQueue(SubmitRefusal.of(SubmitFailure.NOT_READY));
             } else {
-                boolean isFull = queue.size() >= limits.besideMin;
-                long wave = isFull ? 0 : waves.admits(waking);
-                if (!isFull && wave == 0) {
-                    awaitsWave = true;
+                boolean isFull = queue.size() >= limits.fullBatchCommands;
+                long round = isFull ? 0 : scheduler.tryAdmit(wakeCallback);
+                if (!isFull && round == 0) {
+                    awaitsRound = true;
                     return;
                 }
-                proposeAt(stamps.millis(), wave);
+                proposeAt(timestamps.millis(), round);
             }
         }
     }
 
     private boolean isBusy() {
-        int under = inFlight.get();
-        return under >= limits.inFlightMax || (under > 0 && queue.size() < limits.besideMin);
+        int batchesInFlight = inFlight.get();
+        return batchesInFlight >= limits.maxInFlight
+                || (batchesInFlight > 0 && queue.size() < limits.fullBatchCommands);
     }
 
-    private void proposeAt(OptionalLong stamp, long wave) {
-        if (stamp.isPresent()) {
-            propose(takeBatch(), stamp.getAsLong(), wave);
+    private void proposeAt(OptionalLong timestamp, long round) {
+        if (timestamp.isPresent()) {
+            propose(takeBatch(), timestamp.getAsLong(), round);
         } else {
             refuseQueue(SubmitRefusal.of(SubmitFailure.NOT_READY));
-            waves.answered(wave, 0);
+            scheduler.batchCompleted(round, 0);
         }
     }
 
     private List<CommandAttempt> takeBatch() {
-        List<CommandAttempt> batch = new ArrayList<>(Math.min(queue.size(), limits.batchCommandsMax));
+        List<CommandAttempt> batch = new ArrayList<>(Math.min(queue.size(), limits.maxBatchCommands));
         List<CommandAttempt> expired = new ArrayList<>();
         long now = System.nanoTime();
         int bytes = 0;
         CommandAttempt next = queue.peek();
-        while (next != null && batch.size() < limits.batchCommandsMax) {
+        while (next != null && batch.size() < limits.maxBatchCommands) {
             int size = next.encoded().length;
-            if (!batch.isEmpty() && bytes + size > limits.batchBytesMax) {
+            if (!batch.isEmpty() && bytes + size > limits.maxBatchBytes) {
                 break;
             }
             queue.poll();
@@ -244,52 +245,52 @@ public final class SegmentBatcher {
         }
     }
 
-    private void propose(List<CommandAttempt> attempts, long stampMillis, long wave) {
+    private void propose(List<CommandAttempt> attempts, long timestampMillis, long round) {
         if (attempts.isEmpty()) {
-            waves.answered(wave, 0);
+            scheduler.batchCompleted(round, 0);
             return;
         }
-        lastStampMillis = Math.max(lastStampMillis, stampMillis);
+        lastTimestampMillis = Math.max(lastTimestampMillis, timestampMillis);
         List<Envelope> envelopes = new ArrayList<>(attempts.size());
         attempts.forEach(attempt -> envelopes.add(attempt.envelope()));
-        Flight flight = new Flight(attempts, wave);
+        ProposedBatch proposed = new ProposedBatch(attempts, round);
         inFlight.incrementAndGet();
-        flights.add(flight);
-        log.propose(new Batch(lastStampMillis, envelopes), flight);
+        outstanding.add(proposed);
+        log.propose(new Batch(lastTimestampMillis, envelopes), proposed);
     }
 
     /** Fails the commands of a batch after a refusal by the log or a timeout, whichever comes first. */
-    private void settle(Flight flight, SubmitRefusal refusal) {
-        if (!flight.settled.compareAndSet(false, true)) {
+    private void complete(ProposedBatch proposed, SubmitRefusal refusal) {
+        if (!proposed.completed.compareAndSet(false, true)) {
             return;
         }
         inFlight.decrementAndGet();
-        waves.answered(flight.wave, 0);
+        scheduler.batchCompleted(proposed.round, 0);
         wake();
-        metrics.batch(flight.attempts.size(), refusal.unknown() ? "unknown" : "refused");
-        refuse(flight.attempts, refusal);
+        metrics.batch(proposed.attempts.size(), refusal.outcomeUnknown() ? "unknown" : "refused");
+        refuse(proposed.attempts, refusal);
     }
 
-    private void settle(Flight flight, BatchMessage.Result result) {
-        if (!flight.settled.compareAndSet(false, true)) {
+    private void complete(ProposedBatch proposed, BatchMessage.Result result) {
+        if (!proposed.completed.compareAndSet(false, true)) {
             return; // the batch timed out, and its commands are being retried with the same ids
         }
         long now = System.nanoTime();
-        long nanos = now - flight.proposedNanos;
-        batchNanos = batchNanos == 0 ? nanos : (batchNanos * 7 + nanos) / 8;
+        long nanos = now - proposed.proposedNanos;
+        averageBatchNanos = averageBatchNanos == 0 ? nanos : (averageBatchNanos * 7 + nanos) / 8;
         inFlight.decrementAndGet();
-        waves.answered(flight.wave, flight.callers());
+        scheduler.batchCompleted(proposed.round, proposed.callers());
         if (queue.hasCallers()) {
             wake(); // otherwise the next offer finds no batch in flight and wakes the batcher
         }
-        metrics.batch(flight.attempts.size(), "applied");
+        metrics.batch(proposed.attempts.size(), "applied");
         metrics.batchTime(nanos);
-        metrics.stages(flight.attempts.get(0).sinceNanos(), flight.proposedNanos, result, now);
+        metrics.stages(proposed.attempts.get(0).createdNanos(), proposed.proposedNanos, result, now);
         replies.execute(() -> {
-            for (int i = 0; i < flight.attempts.size(); i++) {
-                flight.attempts
+            for (int i = 0; i < proposed.attempts.size(); i++) {
+                proposed.attempts
                         .get(i)
-                        .decided(new CommandResult(result.outcomes().get(i), result.token()));
+                        .applied(new CommandResult(result.outcomes().get(i), result.token()));
             }
         });
     }
@@ -308,13 +309,13 @@ public final class SegmentBatcher {
         }
     }
 
-    private long waitNanos(int ahead) {
-        return (ahead / limits.batchCommandsMax + 1) * batchNanos;
+    private long estimateWaitNanos(int ahead) {
+        return (ahead / limits.maxBatchCommands + 1) * averageBatchNanos;
     }
 
     /** Returns whether the command would miss its deadline in the queue, where it would only delay others. */
-    private boolean tooLate(CommandAttempt attempt, int ahead, long waitNanos) {
-        return ahead >= limits.batchCommandsMax && waitNanos > attempt.deadlineNanos() - System.nanoTime();
+    private boolean wouldMissDeadline(CommandAttempt attempt, int ahead, long waitNanos) {
+        return ahead >= limits.maxBatchCommands && waitNanos > attempt.deadlineNanos() - System.nanoTime();
     }
 
     private static long retryAfterMillis(long waitNanos) {
@@ -322,15 +323,15 @@ public final class SegmentBatcher {
     }
 
     /** A batch that was proposed to the log. */
-    private final class Flight implements RaftGroupLog.AnswerSink {
+    private final class ProposedBatch implements RaftGroupLog.ProposalCallback {
         private final List<CommandAttempt> attempts;
         private final long proposedNanos = System.nanoTime();
-        private final AtomicBoolean settled = new AtomicBoolean();
-        private final long wave;
+        private final AtomicBoolean completed = new AtomicBoolean();
+        private final long round;
 
-        Flight(List<CommandAttempt> attempts, long wave) {
+        ProposedBatch(List<CommandAttempt> attempts, long round) {
             this.attempts = attempts;
-            this.wave = wave;
+            this.round = round;
         }
 
         int callers() {
@@ -343,14 +344,14 @@ public final class SegmentBatcher {
 
         @Override
         public void applied(BatchMessage.Result result) {
-            flights.remove(this);
-            settle(this, result);
+            outstanding.remove(this);
+            complete(this, result);
         }
 
         @Override
         public void refused(SubmitRefusal refusal) {
-            flights.remove(this);
-            settle(this, refusal);
+            outstanding.remove(this);
+            complete(this, refusal);
         }
     }
 }

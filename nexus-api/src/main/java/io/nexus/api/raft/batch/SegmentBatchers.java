@@ -23,36 +23,38 @@ import org.slf4j.LoggerFactory;
  */
 public final class SegmentBatchers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentBatchers.class);
-    private static final int THREADS = 2;
+    private static final int THREADS_PER_POOL = 2;
     /** The capacity of the reply queue. Each Raft group needs only a few places in it. */
-    private static final int TASKS_MAX = 4_096;
+    private static final int REPLY_QUEUE_CAPACITY = 4_096;
 
-    private final TimestampSource stamps;
+    private final TimestampSource timestamps;
     private final SegmentBatcher.Limits limits;
     private final ConsensusMetrics metrics;
     private final ConcurrentMap<Integer, SegmentBatcher> batchers = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor proposer =
-            Threads.daemons("segment-proposer").scheduler(THREADS);
-    private final ThreadPoolExecutor replies =
-            Threads.daemons("segment-replies").fixedPool(THREADS, new ArrayBlockingQueue<>(TASKS_MAX));
-    private final CpuPressureMonitor cores = new CpuPressureMonitor();
-    private final BatchScheduler waves;
+            Threads.daemons("segment-proposer").scheduler(THREADS_PER_POOL);
+    private final ThreadPoolExecutor replies = Threads.daemons("segment-replies")
+            .fixedPool(THREADS_PER_POOL, new ArrayBlockingQueue<>(REPLY_QUEUE_CAPACITY));
+    private final CpuPressureMonitor cpuMonitor = new CpuPressureMonitor();
+    private final BatchScheduler scheduler;
 
-    public SegmentBatchers(TimestampSource stamps, SegmentBatcher.Limits limits, ConsensusMetrics metrics) {
-        this.stamps = stamps;
+    public SegmentBatchers(TimestampSource timestamps, SegmentBatcher.Limits limits, ConsensusMetrics metrics) {
+        this.timestamps = timestamps;
         this.limits = limits;
         this.metrics = metrics;
-        int turnsMax = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        this.waves = new BatchScheduler(this::later, System::nanoTime, limits.gatherMax(), cores::shortage, turnsMax);
+        int maxSegmentsUnderPressure = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        this.scheduler = new BatchScheduler(
+                this::schedule, System::nanoTime, limits.maxLinger(), cpuMonitor::pressure, maxSegmentsUnderPressure);
     }
 
     public void open(int segment, RaftGroupLog log) {
-        SegmentBatcher opened = new SegmentBatcher(segment, log, proposer, waves, replies, stamps, limits, metrics);
+        SegmentBatcher opened =
+                new SegmentBatcher(segment, log, proposer, scheduler, replies, timestamps, limits, metrics);
         SegmentBatcher replaced = batchers.put(segment, opened);
         if (replaced != null) {
             replaced.close();
         }
-        metrics.watch(segment, opened::queued, opened::inFlight);
+        metrics.registerBatcherGauges(segment, opened::queued, opened::inFlight);
     }
 
     public void close(int segment) {
@@ -80,20 +82,20 @@ public final class SegmentBatchers implements AutoCloseable {
     }
 
     /** Returns the number of client commands that have arrived since the start. */
-    long calls() {
-        return waves.came();
+    long clientArrivals() {
+        return scheduler.arrivals();
     }
 
     /** Returns the CPU pressure, from 0 to 1; see {@link CpuPressureMonitor}. */
-    double shortage() {
-        return cores.shortage();
+    double cpuPressure() {
+        return cpuMonitor.pressure();
     }
 
     /** Times out batches and slow rounds, and samples the CPU load. Called periodically by one thread. */
-    public void expire(long nowNanos) {
-        batchers.values().forEach(batcher -> batcher.expire(nowNanos));
-        waves.look(nowNanos);
-        cores.look(nowNanos);
+    public void tick(long nowNanos) {
+        batchers.values().forEach(batcher -> batcher.failTimedOutBatches(nowNanos));
+        scheduler.abandonSlowRound(nowNanos);
+        cpuMonitor.sample(nowNanos);
     }
 
     /**
@@ -114,9 +116,9 @@ public final class SegmentBatchers implements AutoCloseable {
         }
     }
 
-    private void later(Runnable task, long afterNanos) {
+    private void schedule(Runnable task, long delayNanos) {
         try {
-            var unused = proposer.schedule(task, afterNanos, TimeUnit.NANOSECONDS);
+            var unused = proposer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException shutDown) {
             task.run(); // the task sees that the batchers are closed and proposes nothing
         }

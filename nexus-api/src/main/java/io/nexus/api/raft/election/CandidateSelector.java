@@ -34,23 +34,23 @@ final class CandidateSelector {
      * willing replica, then to the preferred one. The result is empty until every survivor has sent a claim, so one
      * replica that still reaches the leader prevents the election.
      *
-     * @param left the voting replicas other than the former leader
+     * @param survivors the voting replicas other than the former leader
      * @param preference node ids, with the preferred leader first
      */
-    static Optional<String> heir(Collection<String> left, Map<String, Claim> claims, List<String> preference) {
-        if (left.size() < 2 || !claims.keySet().containsAll(left)) {
+    static Optional<String> select(Collection<String> survivors, Map<String, Claim> claims, List<String> preference) {
+        if (survivors.size() < 2 || !claims.keySet().containsAll(survivors)) {
             return Optional.empty(); // a single survivor is not a quorum
         }
         Comparator<Map.Entry<String, Claim>> order = Map.Entry.comparingByValue(BEST_FIRST);
         return claims.entrySet().stream()
-                .filter(claim -> left.contains(claim.getKey()))
-                .min(order.thenComparing(claim -> place(claim.getKey(), preference))
+                .filter(claim -> survivors.contains(claim.getKey()))
+                .min(order.thenComparing(claim -> rank(claim.getKey(), preference))
                         .thenComparing(Map.Entry.comparingByKey()))
                 .map(Map.Entry::getKey);
     }
 
-    private static int place(String member, List<String> preference) {
-        int place = preference.indexOf(member);
-        return place < 0 ? preference.size() : place;
+    private static int rank(String member, List<String> preference) {
+        int rank = preference.indexOf(member);
+        return rank < 0 ? preference.size() : rank;
     }
 }

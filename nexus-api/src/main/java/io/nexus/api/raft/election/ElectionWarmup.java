@@ -28,12 +28,12 @@ import org.slf4j.LoggerFactory;
 public final class ElectionWarmup {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionWarmup.class);
     /** Shorter than the thirty minutes after which gRPC closes an idle connection. */
-    private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long WARMUP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private static final long AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Supplier<Collection<HostedGroup>> hosted;
-    private final Map<RaftPeerId, Long> notBefore = new HashMap<>();
+    private final Map<RaftPeerId, Long> nextAttemptNanos = new HashMap<>();
 
     public ElectionWarmup(Supplier<Collection<HostedGroup>> hosted) {
         this.hosted = hosted;
@@ -46,30 +46,30 @@ public final class ElectionWarmup {
      * @return the number of peers that responded
      */
     public int round() {
-        int answered = 0;
+        int responses = 0;
         for (HostedGroup group : hosted.get()) {
             String leader = group.leader();
-            if (leader != null && !group.leads() && group.stoppedBecause() == null) {
-                answered += (int) group.peers().stream()
-                        .filter(peer -> meet(group.division(), peer.getId()))
+            if (leader != null && !group.isLeader() && group.stopReason() == null) {
+                responses += (int) group.peers().stream()
+                        .filter(peer -> warmUp(group.division(), peer.getId()))
                         .count();
             }
         }
-        return answered;
+        return responses;
     }
 
-    private boolean meet(RaftServer.Division division, RaftPeerId peer) {
+    private boolean warmUp(RaftServer.Division division, RaftPeerId peer) {
         long now = System.nanoTime();
-        if (peer.equals(division.getId()) || now - notBefore.getOrDefault(peer, now) < 0) {
+        if (peer.equals(division.getId()) || now - nextAttemptNanos.getOrDefault(peer, now) < 0) {
             return false;
         }
         try {
-            var unused = ForcedElectionLimiter.wire(division.getRaftServer().getServerRpc())
+            var unused = ForcedElectionLimiter.unwrap(division.getRaftServer().getServerRpc())
                     .requestVote(preVote(division, peer));
-            notBefore.put(peer, now + AGAIN_NANOS);
+            nextAttemptNanos.put(peer, now + WARMUP_INTERVAL_NANOS);
             return true;
         } catch (IOException | RuntimeException e) {
-            notBefore.put(peer, now + AFTER_FAILURE_NANOS);
+            nextAttemptNanos.put(peer, now + RETRY_INTERVAL_NANOS);
             LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("Failed to send a warm-up pre-vote request");
             return false;
         }

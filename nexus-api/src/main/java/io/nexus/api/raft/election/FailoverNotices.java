@@ -12,32 +12,32 @@ import java.util.concurrent.TimeUnit;
  * by then the Ratis election timeout has fired, and the dead node may soon restart. Confined to one thread.
  */
 final class FailoverNotices {
-    private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long NOTICE_TTL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final Map<Key, Heard> heard = new HashMap<>();
+    private final Map<Key, Received> notices = new HashMap<>();
 
-    private record Key(String gone, String from) {}
+    private record Key(String deadNode, String sender) {}
 
-    private record Heard(OwnerGoneRequest notice, long nanos) {}
+    private record Received(OwnerGoneRequest notice, long receivedNanos) {}
 
     void add(OwnerGoneRequest notice, long nowNanos) {
-        heard.values().removeIf(old -> nowNanos - old.nanos > VALID_NANOS);
-        heard.put(new Key(notice.getGone(), notice.getFrom()), new Heard(notice, nowNanos));
+        notices.values().removeIf(old -> nowNanos - old.receivedNanos > NOTICE_TTL_NANOS);
+        notices.put(new Key(notice.getGone(), notice.getFrom()), new Received(notice, nowNanos));
     }
 
-    boolean has(String gone, String from, long nowNanos) {
-        Heard known = heard.get(new Key(gone, from));
-        return known != null && nowNanos - known.nanos <= VALID_NANOS;
+    boolean has(String deadNode, String sender, long nowNanos) {
+        Received known = notices.get(new Key(deadNode, sender));
+        return known != null && nowNanos - known.receivedNanos <= NOTICE_TTL_NANOS;
     }
 
     /** Returns the unexpired claims for one segment that the dead node led, by sender. */
-    Map<String, Claim> claims(String gone, int segment, long nowNanos) {
+    Map<String, Claim> claims(String deadNode, int segment, long nowNanos) {
         Map<String, Claim> claims = new HashMap<>();
-        heard.forEach((key, value) -> {
-            if (key.gone.equals(gone) && nowNanos - value.nanos <= VALID_NANOS) {
+        notices.forEach((key, value) -> {
+            if (key.deadNode.equals(deadNode) && nowNanos - value.receivedNanos <= NOTICE_TTL_NANOS) {
                 value.notice.getClaimsList().stream()
                         .filter(claim -> claim.getSegment() == segment)
-                        .forEach(claim -> claims.put(key.from, claim(claim)));
+                        .forEach(claim -> claims.put(key.sender, claim(claim)));
             }
         });
         return claims;

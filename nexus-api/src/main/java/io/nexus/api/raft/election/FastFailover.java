@@ -45,21 +45,21 @@ import org.slf4j.LoggerFactory;
  * change but never a wrong result. All other failures (a partition, a frozen process, a silent survivor, a candidate
  * that also dies) are left to the Ratis timeouts.
  *
- * <p>Any thread may call {@link #ended} and the gRPC service. All other work runs on one thread, which may block on a
+ * <p>Any thread may call {@link #connectionClosed} and the gRPC service. All other work runs on one thread, which may block on a
  * connection attempt. Starting an election waits for the disk, so a separate pool starts several in parallel.
  */
 public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
-    private static final long TELL_MILLIS = 1_000;
+    private static final long NOTICE_TIMEOUT_MILLIS = 1_000;
     /** The port is probed repeatedly, because an orderly shutdown closes it slightly later than the connections. */
-    private static final int LOOKS = 10;
+    private static final int MAX_PORT_PROBES = 10;
 
-    private static final long LOOK_MILLIS = 50;
+    private static final long PORT_PROBE_INTERVAL_MILLIS = 50;
     /** Lets the last entries from the closed connection reach the log, whose end determines the candidate. */
-    private static final long ARRIVE_MILLIS = 20;
+    private static final long LOG_SETTLE_MILLIS = 20;
 
-    private static final int STANDING_MAX = 8;
-    private static final long IDLE_SECONDS = 10;
+    private static final int MAX_PARALLEL_ELECTIONS = 8;
+    private static final long IDLE_THREAD_TIMEOUT_SECONDS = 10;
 
     private final RatisGroups groups;
     private final Peers peers;
@@ -68,12 +68,12 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
     private final ConsensusMetrics metrics;
     private final FailoverNotices notices = new FailoverNotices();
     /** For each segment, the last term in which this replica tried to replace the leader. */
-    private final Map<Integer, Long> claimed = new HashMap<>();
+    private final Map<Integer, Long> lastAttemptedTerms = new HashMap<>();
 
     private final ScheduledThreadPoolExecutor thread =
             Threads.daemons("raft-failover").scheduler();
-    private final ThreadPoolExecutor standing =
-            Threads.daemons("raft-candidate").fixedPool(STANDING_MAX, new LinkedBlockingQueue<>());
+    private final ThreadPoolExecutor electionPool =
+            Threads.daemons("raft-candidate").fixedPool(MAX_PARALLEL_ELECTIONS, new LinkedBlockingQueue<>());
 
     /**
      * Creates the service.
@@ -93,22 +93,22 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
         this.mayLead = mayLead;
         this.metrics = metrics;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        standing.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-        standing.allowCoreThreadTimeOut(true);
-        standing.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        electionPool.setKeepAliveTime(IDLE_THREAD_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        electionPool.allowCoreThreadTimeOut(true);
+        electionPool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** Handles the close of an inbound Raft connection from the given node. */
-    public void ended(String nodeId) {
-        after(0, () -> look(nodeId, LOOKS));
+    public void connectionClosed(String nodeId) {
+        schedule(0, () -> probe(nodeId, MAX_PORT_PROBES));
     }
 
     @Override
     public void ownerGone(OwnerGoneRequest notice, StreamObserver<OwnerGoneReply> observer) {
-        after(0, () -> {
+        schedule(0, () -> {
             notices.add(notice, System.nanoTime());
             if (notices.has(notice.getGone(), groups.nodeId(), System.nanoTime())) {
-                decide(notice.getGone());
+                startElectionsIfCandidate(notice.getGone());
             }
         });
         observer.onNext(OwnerGoneReply.getDefaultInstance());
@@ -118,54 +118,55 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
     @Override
     public void close() {
         thread.shutdownNow();
-        standing.shutdown();
+        electionPool.shutdown();
     }
 
     /* --------------- on the failover thread --------------- */
 
-    private void look(String nodeId, int looks) {
+    private void probe(String nodeId, int probesLeft) {
         List<HostedGroup> led = ledBy(nodeId);
         if (led.isEmpty() || notices.has(nodeId, groups.nodeId(), System.nanoTime())) {
             return;
         }
-        Optional<RaftPeer> former = led.stream()
+        Optional<RaftPeer> formerLeader = led.stream()
                 .flatMap(group -> group.peers().stream())
                 .filter(peer -> peer.getId().toString().equals(nodeId))
                 .map(peer -> RaftAddressResolver.resolve(peer, peers))
                 .findFirst();
-        if (former.isPresent() && RaftPort.refuses(former.get().getAddress())) {
-            after(ARRIVE_MILLIS, () -> report(nodeId));
-        } else if (looks > 1) {
-            after(LOOK_MILLIS, () -> look(nodeId, looks - 1));
+        if (formerLeader.isPresent()
+                && RaftPort.refusesConnections(formerLeader.get().getAddress())) {
+            schedule(LOG_SETTLE_MILLIS, () -> reportDeadLeader(nodeId));
+        } else if (probesLeft > 1) {
+            schedule(PORT_PROBE_INTERVAL_MILLIS, () -> probe(nodeId, probesLeft - 1));
         } else {
-            metrics.succession("alive");
+            metrics.failover("alive");
         }
     }
 
-    private void report(String gone) {
-        List<HostedGroup> led = ledBy(gone);
-        if (!led.isEmpty() && !notices.has(gone, groups.nodeId(), System.nanoTime())) {
-            tell(gone, led);
-            decide(gone);
+    private void reportDeadLeader(String deadNode) {
+        List<HostedGroup> led = ledBy(deadNode);
+        if (!led.isEmpty() && !notices.has(deadNode, groups.nodeId(), System.nanoTime())) {
+            notifySurvivors(deadNode, led);
+            startElectionsIfCandidate(deadNode);
         }
     }
 
-    private void tell(String gone, List<HostedGroup> led) {
+    private void notifySurvivors(String deadNode, List<HostedGroup> led) {
         OwnerGoneRequest notice = OwnerGoneRequest.newBuilder()
                 .setFrom(groups.nodeId())
-                .setGone(gone)
+                .setGone(deadNode)
                 .addAllClaims(led.stream().map(this::claim).toList())
                 .build();
         notices.add(notice, System.nanoTime());
         Collection<String> others = new TreeSet<>();
         led.forEach(group -> others.addAll(group.members()));
-        others.removeAll(List.of(gone, groups.nodeId()));
+        others.removeAll(List.of(deadNode, groups.nodeId()));
         for (String other : others) {
             Channel channel = peers.live(other);
             if (channel != null) {
                 SuccessionServiceGrpc.newStub(channel)
-                        .withDeadlineAfter(TELL_MILLIS, TimeUnit.MILLISECONDS)
-                        .ownerGone(notice, new Told(other));
+                        .withDeadlineAfter(NOTICE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .ownerGone(notice, new NoticeObserver(other));
             }
         }
     }
@@ -173,58 +174,59 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
     private SuccessionClaim claim(HostedGroup group) {
         return SuccessionClaim.newBuilder()
                 .setSegment(group.segment())
-                .setLastTerm(group.logEndTerm())
-                .setLastIndex(Math.max(0, group.logEnd()))
+                .setLastTerm(group.lastLogTerm())
+                .setLastIndex(Math.max(0, group.lastLogIndex()))
                 .setWilling(mayLead.test(groups.nodeId()) && !group.machine().installing())
                 .build();
     }
 
-    private void decide(String gone) {
+    private void startElectionsIfCandidate(String deadNode) {
         long now = System.nanoTime();
-        for (HostedGroup group : ledBy(gone)) {
+        for (HostedGroup group : ledBy(deadNode)) {
             int segment = group.segment();
-            long term = group.heardTerm();
-            Collection<String> left = new TreeSet<>(group.members());
-            left.remove(gone);
-            boolean isHeir = CandidateSelector.heir(left, notices.claims(gone, segment, now), preference.apply(segment))
+            long term = group.currentTerm();
+            Collection<String> survivors = new TreeSet<>(group.members());
+            survivors.remove(deadNode);
+            boolean isCandidate = CandidateSelector.select(
+                            survivors, notices.claims(deadNode, segment, now), preference.apply(segment))
                     .filter(groups.nodeId()::equals)
                     .isPresent();
-            if (isHeir && !Objects.equals(claimed.put(segment, term), term)) {
-                standing.execute(() -> guarded(() -> stand(group, gone)));
+            if (isCandidate && !Objects.equals(lastAttemptedTerms.put(segment, term), term)) {
+                electionPool.execute(() -> runAndLogFailure(() -> startElection(group, deadNode)));
             }
         }
     }
 
-    private void stand(HostedGroup group, String gone) {
-        boolean stands = false;
+    private void startElection(HostedGroup group, String deadNode) {
+        boolean started = false;
         try {
-            stands = group.stand(gone);
+            started = group.startElection(deadNode);
         } catch (IOException e) {
             LOG.atInfo().addKeyValue("segment", group.segment()).setCause(e).log("Failed to start an election");
         }
-        metrics.succession(stands ? "stood" : "refused");
+        metrics.failover(started ? "stood" : "refused");
         LOG.atInfo()
                 .addKeyValue("segment", group.segment())
-                .addKeyValue("gone", gone)
-                .addKeyValue("stands", stands)
+                .addKeyValue("gone", deadNode)
+                .addKeyValue("stands", started)
                 .log("The leader's process has died; starting an election");
     }
 
     private List<HostedGroup> ledBy(String nodeId) {
         return groups.hosted().stream()
-                .filter(group -> group.stoppedBecause() == null && nodeId.equals(group.leader()))
+                .filter(group -> group.stopReason() == null && nodeId.equals(group.leader()))
                 .toList();
     }
 
-    private void after(long millis, Runnable task) {
+    private void schedule(long millis, Runnable task) {
         try {
-            var unused = thread.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
+            var unused = thread.schedule(() -> runAndLogFailure(task), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
             LOG.atDebug().log("Dropped a failover task after shutdown");
         }
     }
 
-    private static void guarded(Runnable task) {
+    private static void runAndLogFailure(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {
@@ -235,7 +237,7 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
     /**
      * Logs a notice that could not be delivered. The survivors then cannot agree, and wait for the election timeout.
      */
-    private record Told(String nodeId) implements StreamObserver<OwnerGoneReply> {
+    private record NoticeObserver(String nodeId) implements StreamObserver<OwnerGoneReply> {
         @Override
         public void onNext(OwnerGoneReply reply) {}
 

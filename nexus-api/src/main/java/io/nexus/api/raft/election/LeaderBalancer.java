@@ -26,29 +26,29 @@ import org.slf4j.LoggerFactory;
  * preferred leader. It also gives up leadership when this node is drained, is still installing a segment, or shuts
  * down.
  *
- * <p>One thread at a time calls {@link #round}. Any thread may call {@link #handOver}.
+ * <p>One thread at a time calls {@link #round}. Any thread may call {@link #transferAll}.
  */
 public final class LeaderBalancer {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
     /** A follower counts as responsive for two Ratis heartbeat intervals after its last response. */
-    private static final Duration FOLLOWS = Duration.ofSeconds(1);
+    private static final Duration RESPONSIVE_FOLLOWER_WINDOW = Duration.ofSeconds(1);
 
-    private static final long USELESS_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_INSTALLING_LEADER_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Limits the transfers of a drained node in each round, because parallel elections delay each other. */
-    private static final int DRAINED_AT_ONCE = 3;
+    private static final int MAX_DRAIN_TRANSFERS_PER_ROUND = 3;
 
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long TRANSFER_RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final RatisGroups groups;
-    private final Supplier<@Nullable ClusterPlan> plan;
+    private final Supplier<@Nullable ClusterPlan> topology;
     private final Predicate<String> alive;
     private final Predicate<String> mayLead;
     private final Limits limits;
     private final ConsensusMetrics metrics;
-    private final Map<String, Long> aliveSince = new HashMap<>();
-    private final Map<Integer, Long> notBefore = new HashMap<>();
-    private final Map<Integer, Long> uselessSince = new HashMap<>();
-    private final Map<Integer, Long> drainedAgain = new HashMap<>();
+    private final Map<String, Long> aliveSinceNanos = new HashMap<>();
+    private final Map<Integer, Long> nextBalanceNanos = new HashMap<>();
+    private final Map<Integer, Long> installingSinceNanos = new HashMap<>();
+    private final Map<Integer, Long> nextDrainNanos = new HashMap<>();
     private long lastTransferNanos;
     private boolean anyTransfer;
     private volatile boolean stopping;
@@ -56,25 +56,25 @@ public final class LeaderBalancer {
     /**
      * The rate limits of balancing.
      *
-     * @param every the minimum interval between two balancing transfers by this node
-     * @param calm how long to wait after a node has come up, because it and the nodes that feed it are busy catching up
-     * @param afterFailure the minimum interval between two attempts for the same Raft group
-     * @param lagMax the number of entries by which a follower may lag without preventing the transfer
+     * @param transferInterval the minimum interval between two balancing transfers by this node
+     * @param quietPeriod how long to wait after a node has come up, because it and the nodes that feed it are busy catching up
+     * @param retryInterval the minimum interval between two attempts for the same Raft group
+     * @param maxLagEntries the number of entries by which a follower may lag without preventing the transfer
      */
-    public record Limits(Duration every, Duration calm, Duration afterFailure, long lagMax) {
+    public record Limits(Duration transferInterval, Duration quietPeriod, Duration retryInterval, long maxLagEntries) {
         public static final Limits DEFAULT =
                 new Limits(Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofMinutes(2), 200);
     }
 
     public LeaderBalancer(
             RatisGroups groups,
-            Supplier<@Nullable ClusterPlan> plan,
+            Supplier<@Nullable ClusterPlan> topology,
             Predicate<String> alive,
             Predicate<String> mayLead,
             Limits limits,
             ConsensusMetrics metrics) {
         this.groups = groups;
-        this.plan = plan;
+        this.topology = topology;
         this.alive = alive;
         this.mayLead = mayLead;
         this.limits = limits;
@@ -83,20 +83,22 @@ public final class LeaderBalancer {
 
     /** Gives up leadership where necessary, and balances at most one Raft group. Called about once a second. */
     public void round(long nowNanos) {
-        observe(nowNanos);
+        updateLiveness(nowNanos);
         if (!stopping) {
-            groups.hosted().forEach(group -> giveAwayIfUseless(group, nowNanos));
-            giveAwayIfDraining(nowNanos);
+            groups.hosted().forEach(group -> transferIfInstalling(group, nowNanos));
+            transferIfDrained(nowNanos);
         }
-        if (stopping || (anyTransfer && nowNanos - lastTransferNanos < limits.every.toNanos()) || !isCalm(nowNanos)) {
+        if (stopping
+                || (anyTransfer && nowNanos - lastTransferNanos < limits.transferInterval.toNanos())
+                || !isQuietPeriodOver(nowNanos)) {
             return;
         }
         for (HostedGroup group : groups.hosted()) {
-            String preferred = preferred(group.segment());
-            if (preferred != null && isWorthwhile(group, preferred, nowNanos)) {
+            String preferred = preferredLeader(group.segment());
+            if (preferred != null && shouldBalance(group, preferred, nowNanos)) {
                 anyTransfer = true;
                 lastTransferNanos = nowNanos;
-                notBefore.put(group.segment(), nowNanos + limits.afterFailure.toNanos());
+                nextBalanceNanos.put(group.segment(), nowNanos + limits.retryInterval.toNanos());
                 LOG.atInfo()
                         .addKeyValue("segment", group.segment())
                         .addKeyValue("to", preferred)
@@ -111,15 +113,15 @@ public final class LeaderBalancer {
      * Gives up leadership while this replica is still fetching the segment's rows. Such a replica can win an election
      * because its log is up to date, but it cannot serve the segment.
      */
-    private void giveAwayIfUseless(HostedGroup group, long nowNanos) {
-        if (!group.leads() || !group.machine().installing()) {
-            uselessSince.remove(group.segment());
+    private void transferIfInstalling(HostedGroup group, long nowNanos) {
+        if (!group.isLeader() || !group.machine().installing()) {
+            installingSinceNanos.remove(group.segment());
             return;
         }
-        long since = uselessSince.computeIfAbsent(group.segment(), segment -> nowNanos);
-        if (nowNanos - since > USELESS_NANOS && heir(group) != null) {
-            uselessSince.put(group.segment(), nowNanos + RETRY_NANOS);
-            giveAway(group, "Transferring leadership because this replica is still installing the segment");
+        long since = installingSinceNanos.computeIfAbsent(group.segment(), segment -> nowNanos);
+        if (nowNanos - since > MAX_INSTALLING_LEADER_NANOS && chooseTarget(group) != null) {
+            installingSinceNanos.put(group.segment(), nowNanos + TRANSFER_RETRY_NANOS);
+            transferAway(group, "Transferring leadership because this replica is still installing the segment");
         }
     }
 
@@ -127,46 +129,46 @@ public final class LeaderBalancer {
      * Gives up leadership, a few Raft groups at a time, if this node is drained. That includes groups that have just
      * elected it.
      */
-    private void giveAwayIfDraining(long nowNanos) {
+    private void transferIfDrained(long nowNanos) {
         if (mayLead.test(groups.nodeId())) {
-            drainedAgain.clear();
+            nextDrainNanos.clear();
             return;
         }
         groups.hosted().stream()
-                .filter(group -> group.leads()
-                        && nowNanos - drainedAgain.getOrDefault(group.segment(), nowNanos) >= 0
-                        && heir(group) != null)
-                .limit(DRAINED_AT_ONCE)
+                .filter(group -> group.isLeader()
+                        && nowNanos - nextDrainNanos.getOrDefault(group.segment(), nowNanos) >= 0
+                        && chooseTarget(group) != null)
+                .limit(MAX_DRAIN_TRANSFERS_PER_ROUND)
                 .forEach(group -> {
-                    drainedAgain.put(group.segment(), nowNanos + RETRY_NANOS);
-                    giveAway(group, "Transferring leadership because this node is drained");
+                    nextDrainNanos.put(group.segment(), nowNanos + TRANSFER_RETRY_NANOS);
+                    transferAway(group, "Transferring leadership because this node is drained");
                 });
     }
 
-    private void giveAway(HostedGroup group, String why) {
-        String heir = heir(group);
-        if (heir != null) {
+    private void transferAway(HostedGroup group, String logMessage) {
+        String target = chooseTarget(group);
+        if (target != null) {
             LOG.atInfo()
                     .addKeyValue("segment", group.segment())
-                    .addKeyValue("to", heir)
-                    .log(why);
-            var unused = transfer(group.segment(), heir);
+                    .addKeyValue("to", target)
+                    .log(logMessage);
+            var unused = transfer(group.segment(), target);
         }
     }
 
     /** Transfers all of this node's leaderships in parallel, before a shutdown. Blocks until done or timed out. */
-    public void handOver(Duration atMost) {
+    public void transferAll(Duration timeout) {
         stopping = true;
         List<CompletableFuture<Void>> transfers = new ArrayList<>();
         for (HostedGroup group : groups.hosted()) {
-            String heir = group.leads() ? heir(group) : null;
-            if (heir != null) {
-                transfers.add(transfer(group.segment(), heir));
+            String target = group.isLeader() ? chooseTarget(group) : null;
+            if (target != null) {
+                transfers.add(transfer(group.segment(), target));
             }
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(transfers.toArray(CompletableFuture[]::new));
         try {
-            all.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            all.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException someFailed) {
             // The remaining replicas elect a leader after this node has stopped.
         } catch (InterruptedException e) {
@@ -176,11 +178,11 @@ public final class LeaderBalancer {
                 .addKeyValue("groups", transfers.size())
                 .addKeyValue(
                         "done",
-                        transfers.stream().filter(LeaderBalancer::isDone).count())
+                        transfers.stream().filter(LeaderBalancer::succeeded).count())
                 .log("Finished the leadership transfers for shutdown");
     }
 
-    private static boolean isDone(CompletableFuture<Void> transfer) {
+    private static boolean succeeded(CompletableFuture<Void> transfer) {
         return transfer.isDone() && !transfer.isCompletedExceptionally();
     }
 
@@ -197,11 +199,11 @@ public final class LeaderBalancer {
         });
     }
 
-    private boolean isWorthwhile(HostedGroup group, String preferred, long nowNanos) {
+    private boolean shouldBalance(HostedGroup group, String preferred, long nowNanos) {
         return !preferred.equals(groups.nodeId())
                 && mayLead.test(preferred)
-                && group.ready()
-                && nowNanos - notBefore.getOrDefault(group.segment(), nowNanos) >= 0
+                && group.isLeaderReady()
+                && nowNanos - nextBalanceNanos.getOrDefault(group.segment(), nowNanos) >= 0
                 && members(group).contains(preferred)
                 && members(group).stream().allMatch(this::isAlive)
                 && !isLagging(group);
@@ -212,34 +214,34 @@ public final class LeaderBalancer {
      * come first: after a partition a node answers cluster heartbeats seconds before Ratis reaches it, and the Raft
      * group accepts no writes while a transfer waits for it.
      */
-    private @Nullable String heir(HostedGroup group) {
+    private @Nullable String chooseTarget(HostedGroup group) {
         List<String> alive = members(group).stream()
                 .filter(member -> !member.equals(groups.nodeId()) && this.alive.test(member) && mayLead.test(member))
                 .toList();
-        Set<String> answering = group.answeredWithin(FOLLOWS);
-        List<String> following = alive.stream().filter(answering::contains).toList();
-        List<String> living = following.isEmpty() ? alive : following;
-        String preferred = preferred(group.segment());
-        if (preferred != null && living.contains(preferred)) {
+        Set<String> respondingIds = group.followersRespondingWithin(RESPONSIVE_FOLLOWER_WINDOW);
+        List<String> responsive = alive.stream().filter(respondingIds::contains).toList();
+        List<String> candidates = responsive.isEmpty() ? alive : responsive;
+        String preferred = preferredLeader(group.segment());
+        if (preferred != null && candidates.contains(preferred)) {
             return preferred;
         }
-        return living.isEmpty() ? null : living.get(group.segment() % living.size());
+        return candidates.isEmpty() ? null : candidates.get(group.segment() % candidates.size());
     }
 
     private boolean isLagging(HostedGroup group) {
         long[] matched = group.division().getInfo().getFollowerMatchIndices();
         return matched == null
-                || Arrays.stream(matched).anyMatch(index -> group.appliedIndex() - index > limits.lagMax);
+                || Arrays.stream(matched).anyMatch(index -> group.appliedIndex() - index > limits.maxLagEntries);
     }
 
-    private void observe(long nowNanos) {
-        ClusterPlan current = plan.get();
+    private void updateLiveness(long nowNanos) {
+        ClusterPlan current = topology.get();
         if (current != null) {
             current.nodes().forEach(node -> {
                 if (alive.test(node.nodeId())) {
-                    aliveSince.putIfAbsent(node.nodeId(), nowNanos);
+                    aliveSinceNanos.putIfAbsent(node.nodeId(), nowNanos);
                 } else {
-                    aliveSince.remove(node.nodeId());
+                    aliveSinceNanos.remove(node.nodeId());
                 }
             });
         }
@@ -249,27 +251,28 @@ public final class LeaderBalancer {
      * Returns whether the quiet period has passed since the last node came up. All nodes see that event at about the
      * same time, so each adds a different offset to keep them from transferring at once.
      */
-    private boolean isCalm(long nowNanos) {
-        Map<String, Long> others = new HashMap<>(aliveSince);
+    private boolean isQuietPeriodOver(long nowNanos) {
+        Map<String, Long> others = new HashMap<>(aliveSinceNanos);
         others.remove(groups.nodeId());
-        long before = others.keySet().stream()
+        long rank = others.keySet().stream()
                 .filter(node -> node.compareTo(groups.nodeId()) < 0)
                 .count();
-        long turnNanos = limits.every.toNanos() / (others.size() + 1) * before;
-        return others.values().stream().allMatch(since -> nowNanos - since >= limits.calm.toNanos() + turnNanos);
+        long offsetNanos = limits.transferInterval.toNanos() / (others.size() + 1) * rank;
+        return others.values().stream()
+                .allMatch(since -> nowNanos - since >= limits.quietPeriod.toNanos() + offsetNanos);
     }
 
     private boolean isAlive(String nodeId) {
-        return nodeId.equals(groups.nodeId()) || aliveSince.containsKey(nodeId);
+        return nodeId.equals(groups.nodeId()) || aliveSinceNanos.containsKey(nodeId);
     }
 
-    private @Nullable String preferred(int segment) {
-        ClusterPlan current = plan.get();
+    private @Nullable String preferredLeader(int segment) {
+        ClusterPlan current = topology.get();
         if (current == null || segment >= current.seats().size()) {
             return null;
         }
-        List<String> seats = current.seats().get(segment);
-        return seats.isEmpty() ? null : seats.get(0);
+        List<String> assigned = current.seats().get(segment);
+        return assigned.isEmpty() ? null : assigned.get(0);
     }
 
     private static List<String> members(HostedGroup group) {

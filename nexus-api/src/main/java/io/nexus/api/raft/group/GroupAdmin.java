@@ -33,26 +33,27 @@ import org.slf4j.LoggerFactory;
  * replica to catch up, does not occupy that thread. Thread-safe.
  */
 final class GroupAdmin implements AutoCloseable {
-    static final long TRANSFER_MILLIS = 2_500;
+    static final long TRANSFER_TIMEOUT_MILLIS = 2_500;
     private static final Logger LOG = LoggerFactory.getLogger(GroupAdmin.class);
-    private static final long SNAPSHOT_MILLIS = 60_000;
-    private static final long MEMBERSHIP_SECONDS = 60;
+    private static final long SNAPSHOT_TIMEOUT_MILLIS = 60_000;
+    private static final long RECONFIGURATION_TIMEOUT_SECONDS = 60;
 
     private final RaftServer server;
     private final RaftGroupDirectory directory;
-    private final IntFunction<RaftGroupId> groups;
+    private final IntFunction<RaftGroupId> groupIds;
     private final RatisRequestIds ids;
     private final ExecutorService thread = Threads.daemons("raft-group-changes").fixedPool(1);
 
     /**
      * Creates the admin.
      *
-     * @param groups returns the id of the segment's running Raft group, or else the id that a new one should have
+     * @param groupIds returns the id of the segment's running Raft group, or else the id that a new one should have
      */
-    GroupAdmin(RaftServer server, RaftGroupDirectory directory, IntFunction<RaftGroupId> groups, RatisRequestIds ids) {
+    GroupAdmin(
+            RaftServer server, RaftGroupDirectory directory, IntFunction<RaftGroupId> groupIds, RatisRequestIds ids) {
         this.server = server;
         this.directory = directory;
-        this.groups = groups;
+        this.groupIds = groupIds;
         this.ids = ids;
     }
 
@@ -61,25 +62,25 @@ final class GroupAdmin implements AutoCloseable {
      * it with the first log entry, so a replica that crashed before that entry would restart without peers and wait
      * forever.
      *
-     * @param closing called before a half-created replica is closed and started again
+     * @param beforeClose called before a half-created replica is closed and started again
      */
-    CompletableFuture<Void> found(int segment, List<NodeEntry> members, Runnable closing) {
+    CompletableFuture<Void> bootstrap(int segment, List<NodeEntry> members, Runnable beforeClose) {
         RaftGroup group = RaftGroup.valueOf(
                 id(segment), members.stream().map(GroupAdmin::peer).toList());
         return onThread(() -> {
-            boolean runs = runs(group.getGroupId());
-            boolean hasMembers = runs && hasMembers(group.getGroupId());
-            if (runs && !hasMembers) {
+            boolean running = isRunning(group.getGroupId());
+            boolean hasMembers = running && hasMembers(group.getGroupId());
+            if (running && !hasMembers) {
                 // The node crashed after creating the directory and before saving the configuration. The term and vote
                 // in that directory must survive, so only the division is recreated.
-                closing.run();
+                beforeClose.run();
                 expectSuccess(server.groupManagement(GroupManagementRequest.newRemove(
                         ids.client(), server.getId(), ids.next(), group.getGroupId(), false, false)));
             }
             if (!hasMembers) {
                 add(group, !Files.exists(directory.of(group.getGroupId())));
             }
-            directory.keepMembers(group);
+            directory.saveInitialConfiguration(group);
         });
     }
 
@@ -88,9 +89,9 @@ final class GroupAdmin implements AutoCloseable {
     }
 
     /** Starts a replica with an empty configuration, unless the Raft group is already running. */
-    CompletableFuture<Void> join(int segment) {
+    CompletableFuture<Void> createEmpty(int segment) {
         return onThread(() -> {
-            if (!runs(id(segment))) {
+            if (!isRunning(id(segment))) {
                 add(RaftGroup.valueOf(id(segment)), !Files.exists(directory.of(id(segment))));
             }
         });
@@ -104,13 +105,13 @@ final class GroupAdmin implements AutoCloseable {
     /**
      * Removes this node's replica and deletes its directory.
      *
-     * @param closing called before the replica is closed
+     * @param beforeClose called before the replica is closed
      */
-    CompletableFuture<Void> remove(int segment, Runnable closing) {
+    CompletableFuture<Void> remove(int segment, Runnable beforeClose) {
         return onThread(() -> {
             RaftGroupId removed = id(segment);
-            closing.run();
-            if (runs(removed)) {
+            beforeClose.run();
+            if (isRunning(removed)) {
                 expectSuccess(server.groupManagement(GroupManagementRequest.newRemove(
                         ids.client(), server.getId(), ids.next(), removed, true, false)));
             }
@@ -118,9 +119,9 @@ final class GroupAdmin implements AutoCloseable {
     }
 
     CompletableFuture<Void> transfer(int segment, String nodeId, long timeoutMillis) {
-        RaftPeerId heir = RaftPeerId.valueOf(nodeId);
-        return ask(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                        ids.client(), server.getId(), id(segment), ids.next(), heir, timeoutMillis)))
+        RaftPeerId target = RaftPeerId.valueOf(nodeId);
+        return submit(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
+                        ids.client(), server.getId(), id(segment), ids.next(), target, timeoutMillis)))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         releaseStuckTransfer(segment, failure);
@@ -141,13 +142,13 @@ final class GroupAdmin implements AutoCloseable {
                 .addKeyValue("segment", segment)
                 .setCause(failure)
                 .log("Leadership transfer failed to start; stepping down");
-        var unused = ask(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                ids.client(), server.getId(), id(segment), ids.next(), null, TRANSFER_MILLIS)));
+        var unused = submit(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
+                ids.client(), server.getId(), id(segment), ids.next(), null, TRANSFER_TIMEOUT_MILLIS)));
     }
 
     CompletableFuture<Void> snapshot(int segment) {
-        return ask(() -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                ids.client(), server.getId(), id(segment), ids.next(), SNAPSHOT_MILLIS, 1)));
+        return submit(() -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                ids.client(), server.getId(), id(segment), ids.next(), SNAPSHOT_TIMEOUT_MILLIS, 1)));
     }
 
     /**
@@ -171,20 +172,20 @@ final class GroupAdmin implements AutoCloseable {
                     + " has only one voting replica, so no other replica could supply its log");
         }
         if (oldNodeId.equals(server.getId().toString())) {
-            return handOverFirst(group, oldNodeId, current);
+            return transferAndRefuse(group, oldNodeId, current);
         }
         List<RaftPeer> target = new ArrayList<>(current);
         target.removeIf(peer -> peer.getId().toString().equals(oldNodeId));
         if (hasNew) {
-            return set(group, current, target);
+            return setConfiguration(group, current, target);
         }
         target.add(peer(replacement));
         if (current.size() > 2) {
-            return set(group, current, target);
+            return setConfiguration(group, current, target);
         }
         List<RaftPeer> both = new ArrayList<>(current);
         both.add(peer(replacement));
-        return set(group, current, both).thenCompose(added -> set(group, both, target));
+        return setConfiguration(group, current, both).thenCompose(added -> setConfiguration(group, both, target));
     }
 
     /** Adds one voting replica. Ratis refuses a change in which more replicas join than stay. */
@@ -195,11 +196,11 @@ final class GroupAdmin implements AutoCloseable {
         }
         List<RaftPeer> target = new ArrayList<>(current);
         target.add(peer(node));
-        return set(group, current, target);
+        return setConfiguration(group, current, target);
     }
 
     /** Removes one voting replica. Refuses to remove the leader, which would close its own replica in mid-operation. */
-    CompletableFuture<Void> drop(HostedGroup group, String nodeId) {
+    CompletableFuture<Void> removeMember(HostedGroup group, String nodeId) {
         List<RaftPeer> current = group.peers();
         if (!contains(current, nodeId)) {
             return CompletableFuture.completedFuture(null);
@@ -209,21 +210,21 @@ final class GroupAdmin implements AutoCloseable {
         }
         List<RaftPeer> target = new ArrayList<>(current);
         target.removeIf(peer -> peer.getId().toString().equals(nodeId));
-        return set(group, current, target);
+        return setConfiguration(group, current, target);
     }
 
-    private CompletableFuture<Void> handOverFirst(HostedGroup group, String self, List<RaftPeer> current) {
+    private CompletableFuture<Void> transferAndRefuse(HostedGroup group, String self, List<RaftPeer> current) {
         String other = current.stream()
                 .map(peer -> peer.getId().toString())
                 .filter(id -> !id.equals(self))
                 .findFirst()
                 .orElseThrow();
-        return transfer(group.segment(), other, TRANSFER_MILLIS)
+        return transfer(group.segment(), other, TRANSFER_TIMEOUT_MILLIS)
                 .thenCompose(done -> refuse("this node has transferred the leadership of segment " + group.segment()
                         + "; retry on node " + other + other));
     }
 
-    private CompletableFuture<Void> set(HostedGroup group, List<RaftPeer> from, List<RaftPeer> to) {
+    private CompletableFuture<Void> setConfiguration(HostedGroup group, List<RaftPeer> from, List<RaftPeer> to) {
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(from)
@@ -234,9 +235,9 @@ final class GroupAdmin implements AutoCloseable {
                 .addKeyValue("from", from)
                 .addKeyValue("to", to)
                 .log("Changing the Raft configuration");
-        return ask(() -> server.setConfigurationAsync(new SetConfigurationRequest(
+        return submit(() -> server.setConfigurationAsync(new SetConfigurationRequest(
                         ids.client(), server.getId(), id(group.segment()), ids.next(), arguments)))
-                .orTimeout(MEMBERSHIP_SECONDS, TimeUnit.SECONDS);
+                .orTimeout(RECONFIGURATION_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -246,19 +247,19 @@ final class GroupAdmin implements AutoCloseable {
 
     /** Runs blocking work on the admin thread. */
     private CompletableFuture<Void> onThread(Work work) {
-        return ask(() -> {
+        return submit(() -> {
             work.run();
             return CompletableFuture.completedFuture(null);
         });
     }
 
     /** Sends a request from the admin thread. The future completes when Ratis responds. */
-    private CompletableFuture<Void> ask(Request request) {
+    private CompletableFuture<Void> submit(Request request) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         try {
             thread.execute(() -> {
                 try {
-                    var unused = request.send().whenComplete((reply, failure) -> settle(done, reply, failure));
+                    var unused = request.send().whenComplete((reply, failure) -> complete(done, reply, failure));
                 } catch (IOException | RuntimeException e) {
                     done.completeExceptionally(e);
                 }
@@ -274,7 +275,7 @@ final class GroupAdmin implements AutoCloseable {
      *
      * @param reply null if the request failed or has no reply
      */
-    private static void settle(
+    private static void complete(
             CompletableFuture<Void> done, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (failure != null) {
             done.completeExceptionally(failure);
@@ -301,8 +302,8 @@ final class GroupAdmin implements AutoCloseable {
         }
     }
 
-    private static CompletableFuture<Void> refuse(String why) {
-        return CompletableFuture.failedFuture(new IOException(why));
+    private static CompletableFuture<Void> refuse(String reason) {
+        return CompletableFuture.failedFuture(new IOException(reason));
     }
 
     private static boolean contains(List<RaftPeer> peers, String nodeId) {
@@ -316,7 +317,7 @@ final class GroupAdmin implements AutoCloseable {
                 .build();
     }
 
-    private boolean runs(RaftGroupId group) {
+    private boolean isRunning(RaftGroupId group) {
         for (RaftGroupId id : server.getGroupIds()) {
             if (id.equals(group)) {
                 return true;
@@ -326,6 +327,6 @@ final class GroupAdmin implements AutoCloseable {
     }
 
     private RaftGroupId id(int segment) {
-        return groups.apply(segment);
+        return groupIds.apply(segment);
     }
 }

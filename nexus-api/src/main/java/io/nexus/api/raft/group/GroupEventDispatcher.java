@@ -17,32 +17,32 @@ import org.slf4j.LoggerFactory;
 public final class GroupEventDispatcher implements GroupHooks {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEventDispatcher.class);
 
-    private final StepListener steps;
-    private final IntConsumer standingChanged;
-    private final BiConsumer<Integer, Throwable> stopped;
+    private final StepListener changeListener;
+    private final IntConsumer onLeaderStatusChanged;
+    private final BiConsumer<Integer, Throwable> onStopped;
     private final FatalHandler fatal;
 
     /**
      * Creates a dispatcher.
      *
-     * @param steps receives each change set of a Raft group, in order, on the group's updater thread
-     * @param standingChanged receives the segment whose leader or leader status has changed
-     * @param stopped receives the segment whose replica stopped because an invariant was violated
+     * @param changeListener receives each change set of a Raft group, in order, on the group's updater thread
+     * @param onLeaderStatusChanged receives the segment whose leader or leader status has changed
+     * @param onStopped receives the segment whose replica stopped because an invariant was violated
      */
     public GroupEventDispatcher(
-            StepListener steps,
-            IntConsumer standingChanged,
-            BiConsumer<Integer, Throwable> stopped,
+            StepListener changeListener,
+            IntConsumer onLeaderStatusChanged,
+            BiConsumer<Integer, Throwable> onStopped,
             FatalHandler fatal) {
-        this.steps = steps;
-        this.standingChanged = standingChanged;
-        this.stopped = stopped;
+        this.changeListener = changeListener;
+        this.onLeaderStatusChanged = onLeaderStatusChanged;
+        this.onStopped = onStopped;
         this.fatal = fatal;
     }
 
     @Override
     public void onStep(Step step) {
-        steps.onStep(step);
+        changeListener.onStep(step);
     }
 
     @Override
@@ -51,7 +51,7 @@ public final class GroupEventDispatcher implements GroupHooks {
                 .addKeyValue("segment", segment)
                 .addKeyValue("leader", leaderId)
                 .log("Leader changed");
-        standingChanged.accept(segment);
+        onLeaderStatusChanged.accept(segment);
     }
 
     @Override
@@ -60,12 +60,12 @@ public final class GroupEventDispatcher implements GroupHooks {
                 .addKeyValue("segment", segment)
                 .addKeyValue("term", term)
                 .log("This node is now the leader of the segment");
-        standingChanged.accept(segment);
+        onLeaderStatusChanged.accept(segment);
     }
 
     @Override
     public void notLeader(int segment) {
-        standingChanged.accept(segment);
+        onLeaderStatusChanged.accept(segment);
     }
 
     @Override
@@ -76,6 +76,6 @@ public final class GroupEventDispatcher implements GroupHooks {
 
     @Override
     public void groupStopped(int segment, Throwable cause) {
-        stopped.accept(segment, cause);
+        onStopped.accept(segment, cause);
     }
 }

@@ -23,18 +23,21 @@ import org.slf4j.event.Level;
 public final class GroupSupervisor {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSupervisor.class);
     /** How long an assigned group may be missing. A bootstrapping or joining node creates its groups one by one. */
-    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MISSING_GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final RatisGroups groups;
-    private final Supplier<@Nullable ClusterPlan> plan;
+    private final Supplier<@Nullable ClusterPlan> topology;
     private final FatalHandler fatal;
     private long missingSinceNanos;
     private Set<Integer> missing = Set.of();
 
     public GroupSupervisor(
-            RatisGroups groups, Supplier<@Nullable ClusterPlan> plan, FatalHandler fatal, ConsensusMetrics metrics) {
+            RatisGroups groups,
+            Supplier<@Nullable ClusterPlan> topology,
+            FatalHandler fatal,
+            ConsensusMetrics metrics) {
         this.groups = groups;
-        this.plan = plan;
+        this.topology = topology;
         this.fatal = fatal;
         metrics.gauge(ConsensusMetrics.GROUPS_STOPPED, this::stoppedGroups);
         metrics.gauge(ConsensusMetrics.GROUPS_MISSING, () -> groups.missing().size());
@@ -57,48 +60,48 @@ public final class GroupSupervisor {
     private void checkRunning(HostedGroup group) {
         LifeCycle.State state = group.lifeCycle();
         boolean down = state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION;
-        if (down && group.stoppedBecause() == null && !groups.closing()) {
-            groups.stopped(group, "Ratis closed the group: " + state);
-            boolean hasSeat = seats().contains(group.segment());
-            LOG.atLevel(hasSeat ? Level.ERROR : Level.INFO)
+        if (down && group.stopReason() == null && !groups.closing()) {
+            groups.markStopped(group, "Ratis closed the group: " + state);
+            boolean assigned = assignedSegments().contains(group.segment());
+            LOG.atLevel(assigned ? Level.ERROR : Level.INFO)
                     .addKeyValue("segment", group.segment())
                     .addKeyValue("state", state)
                     .log(
-                            hasSeat
+                            assigned
                                     ? "Raft group stopped on this node; the other replicas continue without it"
                                     : "Raft group closed on this node because its replica moved to another node");
         }
     }
 
     private void checkMissing(long nowNanos) {
-        Set<Integer> now = seats();
-        groups.hosted().forEach(group -> now.remove(group.segment()));
-        if (now.isEmpty() || !now.equals(missing)) {
-            missing = now;
+        Set<Integer> missingNow = assignedSegments();
+        groups.hosted().forEach(group -> missingNow.remove(group.segment()));
+        if (missingNow.isEmpty() || !missingNow.equals(missing)) {
+            missing = missingNow;
             missingSinceNanos = nowNanos;
             groups.missing(Set.of());
-        } else if (nowNanos - missingSinceNanos > GRACE_NANOS
-                && !groups.missing().equals(now)) {
-            groups.missing(Set.copyOf(now));
-            LOG.atError().addKeyValue("segments", now).log("Raft groups assigned to this node are not running");
+        } else if (nowNanos - missingSinceNanos > MISSING_GRACE_NANOS
+                && !groups.missing().equals(missingNow)) {
+            groups.missing(Set.copyOf(missingNow));
+            LOG.atError().addKeyValue("segments", missingNow).log("Raft groups assigned to this node are not running");
         }
     }
 
-    private Set<Integer> seats() {
-        Set<Integer> mine = new TreeSet<>();
-        ClusterPlan current = plan.get();
-        List<List<String>> seats = current == null ? List.of() : current.seats();
-        for (int segment = 0; segment < seats.size(); segment++) {
-            if (seats.get(segment).contains(groups.nodeId())) {
-                mine.add(segment);
+    private Set<Integer> assignedSegments() {
+        Set<Integer> segments = new TreeSet<>();
+        ClusterPlan current = topology.get();
+        List<List<String>> assignments = current == null ? List.of() : current.seats();
+        for (int segment = 0; segment < assignments.size(); segment++) {
+            if (assignments.get(segment).contains(groups.nodeId())) {
+                segments.add(segment);
             }
         }
-        return mine;
+        return segments;
     }
 
     private int stoppedGroups() {
         return (int) groups.hosted().stream()
-                .filter(group -> group.stoppedBecause() != null)
+                .filter(group -> group.stopReason() != null)
                 .count();
     }
 }

@@ -39,8 +39,8 @@ public final class RatisGroupLog implements RaftGroupLog {
     }
 
     @Override
-    public Standing standing() {
-        return group.standing();
+    public LeaderStatus leaderStatus() {
+        return group.leaderStatus();
     }
 
     @Override
@@ -49,14 +49,14 @@ public final class RatisGroupLog implements RaftGroupLog {
     }
 
     @Override
-    public void propose(Batch batch, AnswerSink sink) {
+    public void propose(Batch batch, ProposalCallback callback) {
         BatchMessage message;
         CompletableFuture<RaftClientReply> reply;
         try {
             message = new BatchMessage(batch, BatchCodec.encode(batch));
         } catch (RuntimeException e) {
             LOG.atError().addKeyValue("segment", group.segment()).setCause(e).log("Failed to encode a batch");
-            sink.refused(SubmitRefusal.of(SubmitFailure.CLOSED));
+            callback.refused(SubmitRefusal.of(SubmitFailure.CLOSED));
             return;
         }
         try {
@@ -64,7 +64,7 @@ public final class RatisGroupLog implements RaftGroupLog {
         } catch (IOException | RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         }
-        var unused = reply.whenComplete((answer, failure) -> answer(message, answer, failure, sink));
+        var unused = reply.whenComplete((response, failure) -> deliverResult(message, response, failure, callback));
     }
 
     private RaftClientAsynchronousProtocol division() {
@@ -82,22 +82,25 @@ public final class RatisGroupLog implements RaftGroupLog {
                 .build();
     }
 
-    private void answer(
-            BatchMessage message, @Nullable RaftClientReply reply, @Nullable Throwable failure, AnswerSink sink) {
+    private void deliverResult(
+            BatchMessage message,
+            @Nullable RaftClientReply reply,
+            @Nullable Throwable failure,
+            ProposalCallback callback) {
         BatchMessage.Result result = message.result();
         if (reply != null && reply.isSuccess() && result != null) {
-            sink.applied(result);
+            callback.applied(result);
             return;
         }
         if (message.perhapsInLog()) {
-            sink.refused(SubmitRefusal.of(SubmitFailure.UNKNOWN));
+            callback.refused(SubmitRefusal.of(SubmitFailure.UNKNOWN));
             return;
         }
-        sink.refused(definite(reply != null ? reply.getException() : unwrapped(failure)));
+        callback.refused(toRefusal(reply != null ? reply.getException() : unwrapped(failure)));
     }
 
     /** Maps the failure of a batch that is certainly not in the log. */
-    private SubmitRefusal definite(@Nullable Throwable failure) {
+    private SubmitRefusal toRefusal(@Nullable Throwable failure) {
         if (failure instanceof NotLeaderException notLeader) {
             String hint = notLeader.getSuggestedLeader() == null
                     ? null

@@ -59,26 +59,26 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private final GroupHooks hooks;
     private final LeaderHints hints;
     private final RatisRequestIds ids = new RatisRequestIds();
-    private final Map<Integer, Created> created = new ConcurrentHashMap<>();
-    private final Map<Integer, String> stopped = new ConcurrentHashMap<>();
+    private final Map<Integer, CreatedMachine> created = new ConcurrentHashMap<>();
+    private final Map<Integer, String> stopReasons = new ConcurrentHashMap<>();
     private final Map<Integer, HostedGroup> hosted = new ConcurrentSkipListMap<>();
     private final RaftTransport transport;
     private final RaftAddressResolver addresses;
-    private final Consumer<HostedGroup> opened;
-    private final Consumer<HostedGroup> gone;
+    private final Consumer<HostedGroup> onOpened;
+    private final Consumer<HostedGroup> onClosed;
     private volatile @Nullable RaftServer server;
-    private volatile @Nullable GroupAdmin changes;
+    private volatile @Nullable GroupAdmin admin;
     private volatile boolean closing;
     private volatile Set<Integer> missing = Set.of();
 
-    private record Created(RaftGroupId id, Machine machine) {}
+    private record CreatedMachine(RaftGroupId id, Machine createStateMachine) {}
 
     /**
      * Creates the object; {@link #start} starts the server.
      *
-     * @param opened receives each replica that starts on this node
-     * @param gone receives each replica that was removed or has stopped
-     * @param ended receives the node id of a peer whose inbound connection has closed; must not block
+     * @param onOpened receives each replica that starts on this node
+     * @param onClosed receives each replica that was removed or has stopped
+     * @param onConnectionClosed receives the node id of a peer whose inbound connection has closed; must not block
      */
     public RatisGroups(
             RaftSetup setup,
@@ -86,18 +86,18 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
             GroupHooks hooks,
             LeaderHints hints,
             Peers peers,
-            Consumer<HostedGroup> opened,
-            Consumer<HostedGroup> gone,
-            Consumer<String> ended) {
+            Consumer<HostedGroup> onOpened,
+            Consumer<HostedGroup> onClosed,
+            Consumer<String> onConnectionClosed) {
         this.setup = setup;
-        this.transport = new RaftTransport(setup.nodeId(), this::synced, ended);
+        this.transport = new RaftTransport(setup.nodeId(), this::lastSyncedIndex, onConnectionClosed);
         this.addresses = new RaftAddressResolver(peers);
         this.directory = new RaftGroupDirectory(setup.directory(), setup.clusterId());
         this.machines = machines;
         this.hooks = hooks;
         this.hints = hints;
-        this.opened = opened;
-        this.gone = gone;
+        this.onOpened = onOpened;
+        this.onClosed = onClosed;
     }
 
     /**
@@ -116,17 +116,17 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         transport.customize(parameters);
         RaftServer starting = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(setup.nodeId()))
-                .setStateMachineRegistry(this::machine)
+                .setStateMachineRegistry(this::createStateMachine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(properties)
                 .setParameters(parameters)
                 .build();
         server = starting;
-        changes = new GroupAdmin(starting, directory, this::id, ids);
+        admin = new GroupAdmin(starting, directory, this::id, ids);
         addresses.install(starting);
         starting.start();
         for (RaftGroupId id : starting.getGroupIds()) {
-            open(id);
+            register(id);
         }
         LOG.atInfo()
                 .addKeyValue("address", setup.host() + ":" + setup.port())
@@ -151,13 +151,13 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
      * partitioned may still name an old leader.
      */
     @Override
-    public @Nullable String owner(int segment) {
+    public @Nullable String leader(int segment) {
         HostedGroup group = hosted.get(segment);
         LeaderHints.Hint hint = hints.hint(segment);
-        if (group == null || group.stoppedBecause() != null) {
+        if (group == null || group.stopReason() != null) {
             return hint == null ? null : hint.nodeId();
         }
-        long term = group.heardTerm();
+        long term = group.currentTerm();
         String leader = group.leader();
         if (hint != null && (hint.term() > term || (leader == null && hint.term() == term))) {
             return hint.nodeId();
@@ -193,18 +193,18 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     }
 
     /** Records that the segment's state machine has stopped applying entries on this node. */
-    public void stopped(int segment, String because) {
-        stopped.put(segment, because);
+    public void markStopped(int segment, String reason) {
+        stopReasons.put(segment, reason);
         HostedGroup group = hosted.get(segment);
         if (group != null) {
-            stopped(group, because);
+            markStopped(group, reason);
         }
     }
 
-    void stopped(HostedGroup group, String because) {
-        group.stop(because);
+    void markStopped(HostedGroup group, String reason) {
+        group.stop(reason);
         if (hosted.get(group.segment()) == group) {
-            gone.accept(group);
+            onClosed.accept(group);
         }
     }
 
@@ -225,12 +225,12 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
 
     @Override
     public CompletableFuture<Void> createGroup(int segment, List<NodeEntry> members) {
-        return changes().found(segment, members, () -> forget(segment)).thenRun(() -> open(id(segment)));
+        return admin().bootstrap(segment, members, () -> unregister(segment)).thenRun(() -> register(id(segment)));
     }
 
     @Override
     public CompletableFuture<Void> createEmpty(int segment) {
-        return changes().join(segment).thenRun(() -> open(id(segment)));
+        return admin().createEmpty(segment).thenRun(() -> register(id(segment)));
     }
 
     /**
@@ -239,17 +239,17 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
      */
     @Override
     public CompletableFuture<Void> replaceMember(int segment, String oldNodeId, NodeEntry replacement) {
-        return onHosted(segment, group -> changes().replace(group, oldNodeId, replacement));
+        return onHosted(segment, group -> admin().replace(group, oldNodeId, replacement));
     }
 
     @Override
     public CompletableFuture<Void> addMember(int segment, NodeEntry node) {
-        return onHosted(segment, group -> changes().add(group, node));
+        return onHosted(segment, group -> admin().add(group, node));
     }
 
     @Override
-    public CompletableFuture<Void> dropMember(int segment, String nodeId) {
-        return onHosted(segment, group -> changes().drop(group, nodeId));
+    public CompletableFuture<Void> removeMember(int segment, String nodeId) {
+        return onHosted(segment, group -> admin().removeMember(group, nodeId));
     }
 
     private CompletableFuture<Void> onHosted(int segment, Function<HostedGroup, CompletableFuture<Void>> change) {
@@ -262,20 +262,20 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
 
     @Override
     public CompletableFuture<Void> removeGroup(int segment) {
-        return changes().remove(segment, () -> forget(segment));
+        return admin().remove(segment, () -> unregister(segment));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(int segment, String nodeId) {
-        return changes().transfer(segment, nodeId, GroupAdmin.TRANSFER_MILLIS);
+        return admin().transfer(segment, nodeId, GroupAdmin.TRANSFER_TIMEOUT_MILLIS);
     }
 
-    public void learnOwner(int segment, long term, String nodeId) {
+    public void learnLeader(int segment, long term, String nodeId) {
         hints.learn(segment, term, nodeId);
     }
 
     CompletableFuture<Void> snapshot(int segment) {
-        return changes().snapshot(segment);
+        return admin().snapshot(segment);
     }
 
     public RatisRequestIds ids() {
@@ -290,11 +290,11 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     public void close() throws IOException {
         closing = true;
         addresses.close();
-        GroupAdmin current = changes;
+        GroupAdmin current = admin;
         if (current != null) {
             current.close();
         }
-        created.values().parallelStream().forEach(each -> each.machine.prepareClose());
+        created.values().parallelStream().forEach(each -> each.createStateMachine.prepareClose());
         RaftServer running = server;
         if (running != null) {
             RatisServerCloser.close(running);
@@ -304,36 +304,36 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
 
     /* --------------- internals --------------- */
 
-    private StateMachine machine(RaftGroupId id) {
+    private StateMachine createStateMachine(RaftGroupId id) {
         int segment = GroupIds.segment(id);
-        stopped.remove(segment);
+        stopReasons.remove(segment);
         Machine machine = machines.create(segment, GroupIds.incarnation(id), hooks);
-        created.put(segment, new Created(id, machine));
+        created.put(segment, new CreatedMachine(id, machine));
         return machine.ratis();
     }
 
     /** Returns the index of the last log entry on disk, or -1 if the Raft group is not running on this node. */
-    private long synced(RaftGroupId id) {
+    private long lastSyncedIndex(RaftGroupId id) {
         HostedGroup group = hosted.get(GroupIds.segment(id));
         return group == null || group.incarnation() != GroupIds.incarnation(id) ? -1 : SyncedLog.end(group.division());
     }
 
     /** Unregisters a replica before a planned close. */
-    private void forget(int segment) {
+    private void unregister(int segment) {
         HostedGroup removed = hosted.remove(segment);
         if (removed != null) {
-            gone.accept(removed);
+            onClosed.accept(removed);
         }
-        Created closing = created.remove(segment);
+        CreatedMachine closing = created.remove(segment);
         if (closing != null) {
-            closing.machine.prepareClose();
+            closing.createStateMachine.prepareClose();
         }
     }
 
-    private void open(RaftGroupId id) {
+    private void register(RaftGroupId id) {
         int segment = GroupIds.segment(id);
-        Created making = created.get(segment);
-        Machine machine = making == null ? null : making.machine;
+        CreatedMachine entry = created.get(segment);
+        Machine machine = entry == null ? null : entry.createStateMachine;
         HostedGroup known = hosted.get(segment);
         if (machine == null || (known != null && known.machine() == machine)) {
             return;
@@ -341,11 +341,11 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         try {
             HostedGroup group = new HostedGroup(segment, server().getDivision(id), machine);
             hosted.put(segment, group);
-            String because = stopped.get(segment);
-            if (because == null) {
-                opened.accept(group);
+            String reason = stopReasons.get(segment);
+            if (reason == null) {
+                onOpened.accept(group);
             } else {
-                group.stop(because); // the state machine stopped before the replica was registered
+                group.stop(reason); // the state machine stopped before the replica was registered
             }
         } catch (IOException e) {
             LOG.atError().addKeyValue("segment", segment).setCause(e).log("Raft group failed to start");
@@ -354,7 +354,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
 
     /** Returns the id of the segment's running Raft group, or else the id that a new one should have. */
     private RaftGroupId id(int segment) {
-        Created running = created.get(segment);
+        CreatedMachine running = created.get(segment);
         return running != null
                 ? running.id
                 : GroupIds.of(setup.clusterId(), segment, setup.incarnations().applyAsInt(segment));
@@ -368,8 +368,8 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return current;
     }
 
-    private GroupAdmin changes() {
-        GroupAdmin current = changes;
+    private GroupAdmin admin() {
+        GroupAdmin current = admin;
         if (current == null) {
             throw new IllegalStateException("The Raft server has not been started");
         }

@@ -16,9 +16,9 @@ public final class RatisSettings {
     /**
      * One Ratis property.
      *
-     * @param why the reason for the value
+     * @param reason the reason for the value
      */
-    public record Setting(String key, String value, String why) {}
+    public record Setting(String key, String value, String reason) {}
 
     private static final List<Setting> ALL = List.of(
             // elections
@@ -117,8 +117,8 @@ public final class RatisSettings {
             set("raft.grpc.message.size.max", "8MB", "at least the entry limit plus 1 MB"),
             set("raft.grpc.flow.control.window", "4MB", "per connection"),
             set("raft.grpc.server.boss-group.size", "1", "bounds the event loops; server and client do not share them"),
-            set("raft.grpc.server.worker-group.size", Loops.SIZE, "as above"),
-            set("raft.grpc.client.worker-group.size", Loops.SIZE, "as above"));
+            set("raft.grpc.server.worker-group.size", EventLoops.SIZE, "as above"),
+            set("raft.grpc.client.worker-group.size", EventLoops.SIZE, "as above"));
 
     private RatisSettings() {}
 
@@ -144,12 +144,12 @@ public final class RatisSettings {
         return properties;
     }
 
-    private static Setting set(String key, String value, String why) {
-        return new Setting(key, value, why);
+    private static Setting set(String key, String value, String reason) {
+        return new Setting(key, value, reason);
     }
 
     /** The number of event loops: two with at least four cores, otherwise one. */
-    private static final class Loops {
+    private static final class EventLoops {
         static final String SIZE = Runtime.getRuntime().availableProcessors() >= 4 ? "2" : "1";
     }
 }

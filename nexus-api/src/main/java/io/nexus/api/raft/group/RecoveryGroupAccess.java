@@ -28,15 +28,15 @@ public final class RecoveryGroupAccess {
     }
 
     /** Returns the index of the last entry in the local log, committed or not; -1 if there is none. */
-    public long logEnd(int segment) {
+    public long lastLogIndex(int segment) {
         HostedGroup group = groups.hosted(segment);
-        return group == null ? -1 : group.logEnd();
+        return group == null ? -1 : group.lastLogIndex();
     }
 
     /** Returns whether this node leads the segment's Raft group, even if it cannot serve yet. */
     public boolean leads(int segment) {
         HostedGroup group = groups.hosted(segment);
-        return group != null && group.stoppedBecause() == null && group.leads();
+        return group != null && group.stopReason() == null && group.isLeader();
     }
 
     /**
@@ -45,14 +45,14 @@ public final class RecoveryGroupAccess {
      */
     public void begin(Incarnation incarnation) {
         HostedGroup group = groups.hosted(incarnation.segment());
-        if (group != null && group.leads()) {
+        if (group != null && group.isLeader()) {
             // Timestamp 0 leaves the state machine's clock where the previous incarnation left it.
             Envelope first = new Envelope(incarnation.nonce(), new Command.BeginIncarnation(incarnation));
-            new RatisGroupLog(group, groups.ids()).propose(new Batch(0, List.of(first)), new Unheard());
+            new RatisGroupLog(group, groups.ids()).propose(new Batch(0, List.of(first)), new IgnoreResult());
         }
     }
 
-    private static final class Unheard implements RaftGroupLog.AnswerSink {
+    private static final class IgnoreResult implements RaftGroupLog.ProposalCallback {
         @Override
         public void applied(BatchMessage.Result result) {
             // The caller sees the result in the store.

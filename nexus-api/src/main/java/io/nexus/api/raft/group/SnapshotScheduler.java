@@ -36,17 +36,17 @@ public final class SnapshotScheduler {
     private final RatisGroups groups;
     private final Limits limits;
     private final ConsensusMetrics metrics;
-    private final Map<Integer, Watch> watches = new HashMap<>();
+    private final Map<Integer, LogGrowth> growthBySegment = new HashMap<>();
 
     /**
      * The thresholds at which a snapshot is due.
      *
-     * @param every the interval between checks
-     * @param entriesMax the number of entries since the last snapshot
-     * @param bytesMax the log bytes written since the last snapshot
-     * @param ageMax the age of the oldest entry that is not in a snapshot
+     * @param checkInterval the interval between checks
+     * @param maxEntries the number of entries since the last snapshot
+     * @param maxBytes the log bytes written since the last snapshot
+     * @param maxAge the age of the oldest entry that is not in a snapshot
      */
-    public record Limits(Duration every, long entriesMax, long bytesMax, Duration ageMax) {
+    public record Limits(Duration checkInterval, long maxEntries, long maxBytes, Duration maxAge) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(2), 2_000, 16 << 20, Duration.ofMinutes(10));
     }
 
@@ -58,35 +58,35 @@ public final class SnapshotScheduler {
 
     /** Checks all Raft groups once. Reads directories and may flush the store, but does not wait for the snapshots. */
     public void round(long nowNanos) {
-        List<HostedGroup> company = new ArrayList<>();
+        List<HostedGroup> toSnapshot = new ArrayList<>();
         boolean due = false;
         for (HostedGroup group : groups.hosted()) {
-            Watch watch = watches.computeIfAbsent(group.segment(), segment -> new Watch());
+            LogGrowth growth = growthBySegment.computeIfAbsent(group.segment(), segment -> new LogGrowth());
             long entries = group.appliedIndex() - group.snapshotIndex();
             if (entries <= 0) {
-                watch.clean(logBytes(group));
+                growth.reset(logBytes(group));
                 continue;
             }
-            if (!watch.isIdle()
+            if (!growth.isIdle()
                     || group.machine().installing()
                     || !group.lifeCycle().isRunning()) {
                 continue;
             }
-            double share = watch.share(entries, logBytes(group), nowNanos);
-            due |= share >= 1;
-            if (share >= MIN_PROGRESS_TO_JOIN) {
-                company.add(group);
+            double progress = growth.progress(entries, logBytes(group), nowNanos);
+            due |= progress >= 1;
+            if (progress >= MIN_PROGRESS_TO_JOIN) {
+                toSnapshot.add(group);
             }
         }
         if (due && !groups.closing()) {
-            company.get(0).machine().flush();
-            company.forEach(this::take);
+            toSnapshot.get(0).machine().flush();
+            toSnapshot.forEach(this::takeSnapshot);
         }
     }
 
-    private void take(HostedGroup group) {
-        Watch watch = watches.computeIfAbsent(group.segment(), segment -> new Watch());
-        watch.underWay = groups.snapshot(group.segment()).whenComplete((done, failure) -> {
+    private void takeSnapshot(HostedGroup group) {
+        LogGrowth growth = growthBySegment.computeIfAbsent(group.segment(), segment -> new LogGrowth());
+        growth.pendingSnapshot = groups.snapshot(group.segment()).whenComplete((done, failure) -> {
             metrics.snapshot(failure == null);
             if (failure != null && !groups.closing()) {
                 LOG.atWarn()
@@ -95,7 +95,7 @@ public final class SnapshotScheduler {
                         .log("Snapshot failed");
             }
         });
-        watch.clean(logBytes(group));
+        growth.reset(logBytes(group));
     }
 
     /** Returns the total size of the log files, including the small preallocated part. */
@@ -121,31 +121,31 @@ public final class SnapshotScheduler {
     }
 
     /** The growth of one Raft log since its last snapshot. */
-    private final class Watch {
-        private long bytesBefore = Long.MAX_VALUE;
+    private final class LogGrowth {
+        private long baselineBytes = Long.MAX_VALUE;
         private long dirtySinceNanos;
         private boolean dirty;
-        private @Nullable CompletableFuture<Void> underWay;
+        private @Nullable CompletableFuture<Void> pendingSnapshot;
 
         boolean isIdle() {
-            return underWay == null || underWay.isDone();
+            return pendingSnapshot == null || pendingSnapshot.isDone();
         }
 
-        void clean(long bytes) {
+        void reset(long bytes) {
             dirty = false;
-            bytesBefore = bytes;
+            baselineBytes = bytes;
         }
 
         /** Returns the progress towards the nearest threshold; a snapshot is due at 1. */
-        double share(long entries, long bytes, long nowNanos) {
+        double progress(long entries, long bytes, long nowNanos) {
             if (!dirty) {
                 dirty = true;
                 dirtySinceNanos = nowNanos;
             }
-            bytesBefore = Math.min(bytesBefore, bytes); // the log shrinks when it is purged
-            double byEntries = (double) entries / limits.entriesMax;
-            double byBytes = (double) (bytes - bytesBefore) / limits.bytesMax;
-            double byAge = (double) (nowNanos - dirtySinceNanos) / limits.ageMax.toNanos();
+            baselineBytes = Math.min(baselineBytes, bytes); // the log shrinks when it is purged
+            double byEntries = (double) entries / limits.maxEntries;
+            double byBytes = (double) (bytes - baselineBytes) / limits.maxBytes;
+            double byAge = (double) (nowNanos - dirtySinceNanos) / limits.maxAge.toNanos();
             return Math.max(byEntries, Math.max(byBytes, byAge));
         }
     }

@@ -29,7 +29,7 @@ public final class PersistedTerms {
         }
         try (Stream<Path> groups = Files.list(root)) {
             for (Path group : groups.toList()) {
-                Path meta = RaftMeta.in(group);
+                Path meta = RaftMeta.pathIn(group);
                 if (Files.exists(meta)) {
                     readInto(terms, group.getFileName().toString(), meta);
                 }

@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
 /** The directory that holds this node's Raft logs. Ratis keeps one subdirectory in it for each Raft group. */
 public record RaftGroupDirectory(Path root, UUID clusterId) {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroupDirectory.class);
-    private static final String MEMBERS = "raft-meta.conf";
+    private static final String CONFIGURATION_FILE = "raft-meta.conf";
     /**
      * The log index of the saved initial configuration. It is below every real index, so the configuration survives a
      * truncation of the first entries. It is not -1, which Ratis treats as "no configuration".
      */
-    private static final long BEFORE_ALL = -2;
+    private static final long INITIAL_CONFIGURATION_INDEX = -2;
 
     /** Repairs the log in a group's directory before Ratis opens it. */
     @FunctionalInterface
@@ -57,7 +57,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
             }
             for (Path entry : groups) {
                 RaftGroupId group = id(entry);
-                if (GroupIds.incarnation(group) < newest(GroupIds.segment(group), incarnations)) {
+                if (GroupIds.incarnation(group) < newestIncarnation(GroupIds.segment(group), incarnations)) {
                     LOG.atWarn().addKeyValue("group", entry).log("Deleting the Raft group of a superseded incarnation");
                     delete(entry);
                 } else {
@@ -72,14 +72,14 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
      * Writes the initial configuration where Ratis reads it at startup. Does nothing if the file exists, whether this
      * method or Ratis wrote it.
      */
-    public void keepMembers(RaftGroup group) throws IOException {
-        Path file = RaftMeta.in(of(group.getGroupId())).resolveSibling(MEMBERS);
+    public void saveInitialConfiguration(RaftGroup group) throws IOException {
+        Path file = RaftMeta.pathIn(of(group.getGroupId())).resolveSibling(CONFIGURATION_FILE);
         if (!Files.exists(file)) {
             RaftConfigurationProto members = RaftConfigurationProto.newBuilder()
                     .addAllPeers(ProtoUtils.toRaftPeerProtos(group.getPeers()))
                     .build();
             LogEntryProto first = LogEntryProto.newBuilder()
-                    .setIndex(BEFORE_ALL)
+                    .setIndex(INITIAL_CONFIGURATION_INDEX)
                     .setConfigurationEntry(members)
                     .build();
             DurableFile.replace(file, first.toByteArray());
@@ -88,7 +88,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
 
     /** Fails if the term and vote are lost. The replica could otherwise vote twice in a term and elect two leaders. */
     private static void requireVote(Path group) throws IOException {
-        Path file = RaftMeta.in(group);
+        Path file = RaftMeta.pathIn(group);
         if (Files.exists(file) && RaftMeta.read(file) == null) {
             throw new IOException("The term and vote of segment " + GroupIds.segment(id(group)) + " are lost: " + file
                     + " is damaged or empty, which a full or failing disk can cause. This node must not vote"
@@ -96,7 +96,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
         }
     }
 
-    private int newest(int segment, IntUnaryOperator incarnations) throws IOException {
+    private int newestIncarnation(int segment, IntUnaryOperator incarnations) throws IOException {
         try (Stream<Path> entries = Files.list(root)) {
             int onDisk = entries.map(RaftGroupDirectory::id)
                     .filter(group -> GroupIds.segment(group) == segment)

@@ -33,7 +33,7 @@ import org.apache.ratis.util.SizeInBytes;
 public record RaftLogFiles(Path group) {
     private static final String CURRENT = "current";
     /** Above the entry limit in {@code RatisSettings}. */
-    private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("8MB");
+    private static final SizeInBytes MAX_ENTRY_SIZE = SizeInBytes.valueOf("8MB");
 
     /** The logs of a segment below a directory of Raft groups, by incarnation. */
     public static Map<Integer, RaftLogFiles> in(Path root, int segment) throws IOException {
@@ -70,7 +70,7 @@ public record RaftLogFiles(Path group) {
             LogSegment.readSegmentFile(
                     file.segment.getPath().toFile(),
                     file.segment.getStartEnd(),
-                    ENTRY_MAX,
+                    MAX_ENTRY_SIZE,
                     CorruptionPolicy.WARN_AND_RETURN,
                     null,
                     entry -> {

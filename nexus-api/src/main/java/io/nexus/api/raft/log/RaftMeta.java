@@ -18,7 +18,7 @@ public record RaftMeta(long term, String votedFor) {
     private static final String VOTED_FOR = "votedFor";
 
     /** Returns the path of the file in a Raft group's directory. */
-    public static Path in(Path group) {
+    public static Path pathIn(Path group) {
         return group.resolve("current").resolve("raft-meta");
     }
 
@@ -30,13 +30,13 @@ public record RaftMeta(long term, String votedFor) {
             String votedFor = properties.getProperty(VOTED_FOR);
             long term = Long.parseLong(properties.getProperty(TERM, ""));
             return votedFor == null ? null : new RaftMeta(term, votedFor);
-        } catch (IllegalArgumentException notAsRatisWritesIt) {
+        } catch (IllegalArgumentException malformed) {
             return null;
         }
     }
 
     /** Encodes the state in the format of Ratis, padded with newlines to the given length. */
-    public byte[] bytes(int length) {
+    public byte[] toBytes(int length) {
         String text = TERM + '=' + term + '\n' + VOTED_FOR + '=' + votedFor + '\n';
         return (text + "\n".repeat(length - text.length())).getBytes(StandardCharsets.US_ASCII);
     }

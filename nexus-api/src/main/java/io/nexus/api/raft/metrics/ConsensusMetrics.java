@@ -31,9 +31,9 @@ public final class ConsensusMetrics {
     public static final String GROUPS_STOPPED = "nexus_consensus_groups_stopped";
     public static final String GROUPS_MISSING = "nexus_consensus_groups_missing";
     static final String TRANSFERS = "nexus_consensus_transfers_total";
-    public static final String SUCCESSIONS = "nexus_consensus_successions_total";
+    public static final String FAILOVERS = "nexus_consensus_successions_total";
     static final String SNAPSHOTS = "nexus_consensus_snapshots_total";
-    static final String HOUSEKEEPING = "nexus_consensus_housekeeping_total";
+    static final String INTERNAL_COMMANDS = "nexus_consensus_housekeeping_total";
     public static final String FORWARD_PENDING = "nexus_forward_pending";
     public static final String FORWARD_FRAMES = "nexus_forward_frames_total";
     public static final String FORWARD_COMMANDS = "nexus_forward_commands_total";
@@ -46,25 +46,25 @@ public final class ConsensusMetrics {
     private final Meters meters;
     private final Map<String, Counter> byResult = new ConcurrentHashMap<>();
     private final Timer batchTime;
-    private final Timer queued;
-    private final Timer logged;
-    private final Timer applied;
-    private final Timer answered;
+    private final Timer queueStage;
+    private final Timer logStage;
+    private final Timer applyStage;
+    private final Timer responseStage;
     private final Counter overloaded;
     private final Counter retries;
-    private final Counter decided;
+    private final Counter appliedCommands;
     private final Counter pauses;
 
     public ConsensusMetrics(Meters meters) {
         this.meters = meters;
         this.batchTime = meters.timer(BATCH_TIME);
-        this.queued = meters.timer(STAGE_TIME, "stage", "queue");
-        this.logged = meters.timer(STAGE_TIME, "stage", "log");
-        this.applied = meters.timer(STAGE_TIME, "stage", "apply");
-        this.answered = meters.timer(STAGE_TIME, "stage", "answer");
+        this.queueStage = meters.timer(STAGE_TIME, "stage", "queue");
+        this.logStage = meters.timer(STAGE_TIME, "stage", "log");
+        this.applyStage = meters.timer(STAGE_TIME, "stage", "apply");
+        this.responseStage = meters.timer(STAGE_TIME, "stage", "answer");
         this.overloaded = meters.counter(OVERLOADED);
         this.retries = meters.counter(RETRIES);
-        this.decided = meters.counter(ROUTED, "result", "decided");
+        this.appliedCommands = meters.counter(ROUTED, "result", "decided");
         this.pauses = meters.counter(PAUSES);
     }
 
@@ -72,16 +72,17 @@ public final class ConsensusMetrics {
         return meters;
     }
 
-    public void watch(int segment, IntSupplier queueLength, IntSupplier batchesInFlight) {
+    public void registerBatcherGauges(int segment, IntSupplier queueLength, IntSupplier batchesInFlight) {
         String label = Integer.toString(segment);
         meters.gauge(QUEUE, queueLength::getAsInt, "segment", label);
         meters.gauge(IN_FLIGHT, batchesInFlight::getAsInt, "segment", label);
     }
 
-    public void watchDedupWindows(Supplier<Collection<HostedGroup>> hosted, TimestampSource stamps) {
+    public void registerDedupWindows(Supplier<Collection<HostedGroup>> hosted, TimestampSource timestamps) {
         meters.family(
                 DEDUP_WINDOW,
-                samples -> stamps.millis()
+                samples -> timestamps
+                        .millis()
                         .ifPresent(now -> hosted.get()
                                 .forEach(group -> samples.add(
                                         group.machine().dedupWindowMillis(now) / 1e3,
@@ -91,8 +92,8 @@ public final class ConsensusMetrics {
 
     /** Counts a completed batch. The result is {@code applied}, {@code refused} or {@code unknown}. */
     public void batch(int commands, String result) {
-        counted(BATCHES, "result", result).inc();
-        counted(COMMANDS, "result", result).inc(commands);
+        counter(BATCHES, "result", result).inc();
+        counter(COMMANDS, "result", result).inc(commands);
     }
 
     public void batchTime(long nanos) {
@@ -107,10 +108,10 @@ public final class ConsensusMetrics {
      * @param now when its result arrived
      */
     public void stages(long first, long proposed, BatchMessage.Result result, long now) {
-        queued.update(proposed - first, TimeUnit.NANOSECONDS);
-        logged.update(result.beganNanos() - proposed, TimeUnit.NANOSECONDS);
-        applied.update(result.endedNanos() - result.beganNanos(), TimeUnit.NANOSECONDS);
-        answered.update(now - result.endedNanos(), TimeUnit.NANOSECONDS);
+        queueStage.update(proposed - first, TimeUnit.NANOSECONDS);
+        logStage.update(result.beganNanos() - proposed, TimeUnit.NANOSECONDS);
+        applyStage.update(result.endedNanos() - result.beganNanos(), TimeUnit.NANOSECONDS);
+        responseStage.update(now - result.endedNanos(), TimeUnit.NANOSECONDS);
     }
 
     public void overloaded() {
@@ -125,54 +126,54 @@ public final class ConsensusMetrics {
         pauses.inc();
     }
 
-    public void decided() {
-        decided.inc();
+    public void commandApplied() {
+        appliedCommands.inc();
     }
 
     /** Counts a client command that ended without an outcome. The result is the error reason. */
-    public void notDecided(String result) {
-        counted(ROUTED, "result", result).inc();
+    public void commandFailed(String result) {
+        counter(ROUTED, "result", result).inc();
     }
 
     public void transferred(boolean success) {
-        counted(TRANSFERS, "result", success ? "done" : "failed").inc();
+        counter(TRANSFERS, "result", success ? "done" : "failed").inc();
     }
 
     /**
      * Counts a lost leader connection. The result is {@code stood} (election started), {@code refused} or
      * {@code alive}.
      */
-    public void succession(String result) {
-        counted(SUCCESSIONS, "result", result).inc();
+    public void failover(String result) {
+        counter(FAILOVERS, "result", result).inc();
     }
 
     public void snapshot(boolean success) {
-        counted(SNAPSHOTS, "result", success ? "done" : "failed").inc();
+        counter(SNAPSHOTS, "result", success ? "done" : "failed").inc();
     }
 
     /** Counts an internal command. The kind is {@code expire} or {@code tick}. */
-    public void housekeeping(String kind) {
-        counted(HOUSEKEEPING, "kind", kind).inc();
+    public void internalCommand(String kind) {
+        counter(INTERNAL_COMMANDS, "kind", kind).inc();
     }
 
     public void forwarded(String peer, int commands) {
-        counted(FORWARD_FRAMES, "peer", peer).inc();
-        counted(FORWARD_COMMANDS, "peer", peer).inc(commands);
+        counter(FORWARD_FRAMES, "peer", peer).inc();
+        counter(FORWARD_COMMANDS, "peer", peer).inc(commands);
     }
 
     public void streamBroke(String peer) {
-        counted(FORWARD_BREAKS, "peer", peer).inc();
+        counter(FORWARD_BREAKS, "peer", peer).inc();
     }
 
     public void served(int commands) {
-        counted(FORWARD_SERVED, "", "").inc(commands);
+        counter(FORWARD_SERVED, "", "").inc(commands);
     }
 
     public void gauge(String name, IntSupplier value, String... labels) {
         meters.gauge(name, value::getAsInt, labels);
     }
 
-    private Counter counted(String name, String label, String value) {
+    private Counter counter(String name, String label, String value) {
         return byResult.computeIfAbsent(
                 name + value, key -> label.isEmpty() ? meters.counter(name) : meters.counter(name, label, value));
     }
@@ -194,10 +195,9 @@ public final class ConsensusMetrics {
         help.put(GROUPS_STOPPED, "Local Raft groups stopped after a failure");
         help.put(GROUPS_MISSING, "Assigned Raft groups not running on this node");
         help.put(TRANSFERS, "Leadership transfers, by result");
-        help.put(
-                SUCCESSIONS, "Lost leader connections, by outcome: election started, election refused or leader alive");
+        help.put(FAILOVERS, "Lost leader connections, by outcome: election started, election refused or leader alive");
         help.put(SNAPSHOTS, "Scheduled snapshots, by result");
-        help.put(HOUSEKEEPING, "Internal commands proposed, by kind: expire or tick");
+        help.put(INTERNAL_COMMANDS, "Internal commands proposed, by kind: expire or tick");
         help.put(FORWARD_PENDING, "Forwarded commands in flight, by peer");
         help.put(FORWARD_FRAMES, "Command frames sent to leaders, by peer");
         help.put(FORWARD_COMMANDS, "Commands forwarded to leaders, by peer");

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RatisMeterGroup implements RatisMetricRegistry {
     private static final Timekeeper UNTIMED = () -> () -> 0L;
-    private static final int SERIES_MAX = 64;
+    private static final int MAX_SERIES = 64;
 
     private final MetricRegistryInfo info;
     private final String nodeId;
@@ -72,11 +72,11 @@ final class RatisMeterGroup implements RatisMetricRegistry {
 
     @Override
     public <T> void gauge(String name, Supplier<Supplier<T>> gauge) {
-        Match match = shown(name);
+        Match match = findExported(name);
         if (match != null) {
             Row row = match.row();
             Supplier<T> value = gauge.get();
-            series.put(name, List.of(new Series(row.gauge(), match.peer(), () -> number(value, row.scale()))));
+            series.put(name, List.of(new Series(row.gaugeName(), match.peer(), () -> number(value, row.scale()))));
         }
     }
 
@@ -93,32 +93,33 @@ final class RatisMeterGroup implements RatisMetricRegistry {
     }
 
     private LongCounter newCounter(String name) {
-        Counted counted = new Counted();
-        Match match = shown(name);
+        AdderCounter counted = new AdderCounter();
+        Match match = findExported(name);
         if (match != null) {
             Row row = match.row();
-            series.put(name, List.of(new Series(row.gauge(), match.peer(), () -> counted.getCount() * row.scale())));
+            series.put(
+                    name, List.of(new Series(row.gaugeName(), match.peer(), () -> counted.getCount() * row.scale())));
         }
         return counted;
     }
 
     private Timekeeper newTimer(String name) {
-        Match match = shown(name);
+        Match match = findExported(name);
         if (match == null) {
             return UNTIMED;
         }
-        Timed timed = new Timed();
+        SumTimer timed = new SumTimer();
         Row row = match.row();
         series.put(
                 name,
                 List.of(
-                        new Series(row.time(), match.peer(), () -> timed.nanos.sum() * 1e-9),
-                        new Series(row.times(), match.peer(), timed.count::sum)));
+                        new Series(row.timeName(), match.peer(), () -> timed.nanos.sum() * 1e-9),
+                        new Series(row.countName(), match.peer(), timed.count::sum)));
         return timed;
     }
 
-    private @Nullable Match shown(String name) {
-        if (segment == null || series.size() >= SERIES_MAX) {
+    private @Nullable Match findExported(String name) {
+        if (segment == null || series.size() >= MAX_SERIES) {
             return null;
         }
         return RatisMetricNames.find(info.getMetricsComponentName(), name);
@@ -140,7 +141,7 @@ final class RatisMeterGroup implements RatisMetricRegistry {
         }
     }
 
-    private static final class Counted implements LongCounter {
+    private static final class AdderCounter implements LongCounter {
         private final LongAdder count = new LongAdder();
 
         @Override
@@ -159,7 +160,7 @@ final class RatisMeterGroup implements RatisMetricRegistry {
         }
     }
 
-    private static final class Timed implements Timekeeper {
+    private static final class SumTimer implements Timekeeper {
         private final LongAdder count = new LongAdder();
         private final LongAdder nanos = new LongAdder();
 

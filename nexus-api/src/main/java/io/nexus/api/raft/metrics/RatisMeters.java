@@ -20,7 +20,7 @@ import org.apache.ratis.util.TimeDuration;
  */
 public final class RatisMeters extends MetricRegistries {
     /** More registries than 64 Raft groups with five replicas need. */
-    private static final int REGISTRIES_MAX = 1_024;
+    private static final int MAX_REGISTRIES = 1_024;
 
     private final Map<MetricRegistryInfo, RatisMeterGroup> groups = new ConcurrentHashMap<>();
 
@@ -50,7 +50,7 @@ public final class RatisMeters extends MetricRegistries {
             return known;
         }
         RatisMeterGroup created = new RatisMeterGroup(info);
-        if (groups.size() >= REGISTRIES_MAX) {
+        if (groups.size() >= MAX_REGISTRIES) {
             return created; // works, but is not exported
         }
         RatisMeterGroup raced = groups.putIfAbsent(info, created);

@@ -10,8 +10,8 @@ final class RatisMetricNames {
     /** The placeholder for a peer id in a Ratis metric name. */
     private static final String PEER = "%s";
 
-    private static final String TIME = "_seconds_total";
-    private static final String TIMES = "_count_total";
+    private static final String TIME_SUFFIX = "_seconds_total";
+    private static final String COUNT_SUFFIX = "_count_total";
 
     private static final List<Row> ROWS = List.of(
             row("leader_election", "electionCount", "elections_total", 1, "Elections started"),
@@ -48,25 +48,25 @@ final class RatisMetricNames {
      *
      * @param component the Ratis component name
      * @param name the Ratis metric name, with {@code %s} for a peer id
-     * @param shown the exported name without its prefix and, for a timer, without its suffix
+     * @param exportedName the exported name without its prefix and, for a timer, without its suffix
      * @param scale the factor from the Ratis unit to the exported unit
      */
-    record Row(String component, String name, String shown, double scale, String help) {
-        String gauge() {
-            return "nexus_ratis_" + shown;
+    record Row(String component, String name, String exportedName, double scale, String help) {
+        String gaugeName() {
+            return "nexus_ratis_" + exportedName;
         }
 
-        String time() {
-            return gauge() + TIME;
+        String timeName() {
+            return gaugeName() + TIME_SUFFIX;
         }
 
-        String times() {
-            return gauge() + TIMES;
+        String countName() {
+            return gaugeName() + COUNT_SUFFIX;
         }
 
-        private boolean timer() {
+        private boolean isTimer() {
             return List.of("log_sync", "log_queue", "log_purge", "write", "snapshot")
-                    .contains(shown);
+                    .contains(exportedName);
         }
     }
 
@@ -77,39 +77,41 @@ final class RatisMetricNames {
     static @Nullable Match find(String component, String name) {
         for (Row row : ROWS) {
             if (row.component.equals(component)) {
-                int hole = row.name.indexOf(PEER);
-                if (hole < 0 ? row.name.equals(name) : fits(row.name, hole, name)) {
-                    return new Match(row, hole < 0 ? null : peer(row.name, hole, name));
+                int placeholderIndex = row.name.indexOf(PEER);
+                if (placeholderIndex < 0 ? row.name.equals(name) : matches(row.name, placeholderIndex, name)) {
+                    return new Match(row, placeholderIndex < 0 ? null : peer(row.name, placeholderIndex, name));
                 }
             }
         }
         return null;
     }
 
-    private static boolean fits(String pattern, int hole, String name) {
+    private static boolean matches(String pattern, int placeholderIndex, String name) {
         return name.length() > pattern.length() - PEER.length()
-                && name.startsWith(pattern.substring(0, hole))
-                && name.endsWith(pattern.substring(hole + PEER.length()));
+                && name.startsWith(pattern.substring(0, placeholderIndex))
+                && name.endsWith(pattern.substring(placeholderIndex + PEER.length()));
     }
 
-    private static String peer(String pattern, int hole, String name) {
-        return name.substring(hole, name.length() - (pattern.length() - hole - PEER.length()));
+    private static String peer(String pattern, int placeholderIndex, String name) {
+        return name.substring(placeholderIndex, name.length() - (pattern.length() - placeholderIndex - PEER.length()));
     }
 
     private static Map<String, String> help() {
         Map<String, String> help = new TreeMap<>();
         for (Row row : ROWS) {
-            if (row.timer()) {
-                help.put(row.time(), row.help + " time, by segment");
-                help.put(row.times(), row.help + " count, by segment");
+            if (row.isTimer()) {
+                help.put(row.timeName(), row.help + " time, by segment");
+                help.put(row.countName(), row.help + " count, by segment");
             } else {
-                help.put(row.gauge(), row.help + (row.name.contains(PEER) ? ", by segment and peer" : ", by segment"));
+                help.put(
+                        row.gaugeName(),
+                        row.help + (row.name.contains(PEER) ? ", by segment and peer" : ", by segment"));
             }
         }
         return Map.copyOf(help);
     }
 
-    private static Row row(String component, String name, String shown, double scale, String help) {
-        return new Row(component, name, shown, scale, help);
+    private static Row row(String component, String name, String exportedName, double scale, String help) {
+        return new Row(component, name, exportedName, scale, help);
     }
 }

@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 /** Exports the Ratis metrics with the node's own metrics, labelled by segment and peer. Thread-safe. */
 public final class RatisSamples {
     /** One scrape reads about thirty metrics, so the samples are collected once and cached for this time. */
-    private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CACHE_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final String nodeId;
     private final Meters meters;
     private Map<String, List<RatisMeterGroup.Sample>> byName = Map.of();
-    private long takenNanos = System.nanoTime() - FRESH_NANOS;
+    private long collectedNanos = System.nanoTime() - CACHE_TTL_NANOS;
 
     public RatisSamples(String nodeId, Meters meters) {
         this.nodeId = nodeId;
@@ -31,8 +31,8 @@ public final class RatisSamples {
 
     private synchronized List<RatisMeterGroup.Sample> byName(String name) {
         long now = System.nanoTime();
-        if (now - takenNanos >= FRESH_NANOS) {
-            takenNanos = now;
+        if (now - collectedNanos >= CACHE_TTL_NANOS) {
+            collectedNanos = now;
             byName = RatisMeters.samples(nodeId).stream().collect(Collectors.groupingBy(RatisMeterGroup.Sample::name));
         }
         return byName.getOrDefault(name, List.of());

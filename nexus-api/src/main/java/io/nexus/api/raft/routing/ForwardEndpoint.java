@@ -19,13 +19,13 @@ import java.util.concurrent.Executor;
  */
 public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImplBase {
     /** The endpoint stops reading from a stream while this many of its commands await a response. */
-    private static final int UNANSWERED_MAX = 8_192;
+    private static final int MAX_IN_FLIGHT_PER_STREAM = 8_192;
 
     private final String clusterId;
     private final SegmentBatchers batchers;
     private final Executor worker;
     private final ConsensusMetrics metrics;
-    private final PauseGuard pauses;
+    private final PauseGuard pauseGuard;
 
     /**
      * Creates the endpoint.
@@ -33,42 +33,46 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
      * @param worker writes the responses; must run one task at a time
      */
     public ForwardEndpoint(
-            String clusterId, SegmentBatchers batchers, Executor worker, PauseGuard pauses, ConsensusMetrics metrics) {
+            String clusterId,
+            SegmentBatchers batchers,
+            Executor worker,
+            PauseGuard pauseGuard,
+            ConsensusMetrics metrics) {
         this.clusterId = clusterId;
         this.batchers = batchers;
         this.worker = worker;
-        this.pauses = pauses;
+        this.pauseGuard = pauseGuard;
         this.metrics = metrics;
     }
 
     @Override
     public StreamObserver<ForwardFrame> forward(StreamObserver<ForwardReply> replies) {
-        ForwardReplyWriter out =
-                new ForwardReplyWriter((ServerCallStreamObserver<ForwardReply>) replies, worker, UNANSWERED_MAX);
-        return new Frames(out);
+        ForwardReplyWriter out = new ForwardReplyWriter(
+                (ServerCallStreamObserver<ForwardReply>) replies, worker, MAX_IN_FLIGHT_PER_STREAM);
+        return new FrameReader(out);
     }
 
     /** Reads the stream of one sender. Only its first frame carries the cluster id. */
-    private final class Frames implements StreamObserver<ForwardFrame> {
+    private final class FrameReader implements StreamObserver<ForwardFrame> {
         private final ForwardReplyWriter replies;
-        private boolean introduced;
+        private boolean clusterVerified;
 
-        Frames(ForwardReplyWriter replies) {
+        FrameReader(ForwardReplyWriter replies) {
             this.replies = replies;
         }
 
         @Override
         public void onNext(ForwardFrame frame) {
-            if (!introduced && !frame.getClusterId().equals(clusterId)) {
+            if (!clusterVerified && !frame.getClusterId().equals(clusterId)) {
                 replies.close(Status.FAILED_PRECONDITION.withDescription(
                         "This node belongs to cluster " + clusterId + ", not to " + frame.getClusterId()));
                 return;
             }
-            introduced = true;
+            clusterVerified = true;
             metrics.served(frame.getCommandsCount());
             replies.expect(frame.getCommandsCount());
             long now = System.nanoTime();
-            if (pauses.refuses(now)) {
+            if (pauseGuard.refuses(now)) {
                 frame.getCommandsList()
                         .forEach(command -> ForwardedAttempt.refuse(command, SubmitFailure.NOT_READY, replies));
             } else {
@@ -79,7 +83,7 @@ public final class ForwardEndpoint extends ForwardServiceGrpc.ForwardServiceImpl
 
         @Override
         public void onError(Throwable failure) {
-            replies.gone();
+            replies.abort();
         }
 
         @Override

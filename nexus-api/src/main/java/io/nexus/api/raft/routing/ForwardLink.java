@@ -39,14 +39,14 @@ final class ForwardLink {
 
     private final Queue<CommandAttempt> queue = new ConcurrentLinkedQueue<>();
     /** The number of commands that are queued or awaiting a response. */
-    private final AtomicInteger load = new AtomicInteger();
+    private final AtomicInteger pending = new AtomicInteger();
 
-    private final CoalescingTask stepping;
+    private final CoalescingTask sendTask;
     private volatile boolean closed;
 
     // Used only on the worker.
-    private @Nullable ForwardStream exchange;
-    private long openAgainNanos = System.nanoTime();
+    private @Nullable ForwardStream stream;
+    private long reopenAtNanos = System.nanoTime();
     private int failures;
 
     /** The identity that this node sends in the first frame of a stream. */
@@ -65,36 +65,36 @@ final class ForwardLink {
         this.worker = worker;
         this.limits = limits;
         this.metrics = metrics;
-        this.stepping = new CoalescingTask(worker, this::step, this::ended);
+        this.sendTask = new CoalescingTask(worker, this::sendQueued, this::workerStopped);
     }
 
-    int load() {
-        return load.get();
+    int pending() {
+        return pending.get();
     }
 
     void send(CommandAttempt attempt) {
-        if (load.incrementAndGet() > limits.loadMax()) {
-            load.decrementAndGet();
+        if (pending.incrementAndGet() > limits.maxPending()) {
+            pending.decrementAndGet();
             metrics.overloaded();
             attempt.refused(SubmitRefusal.overloaded(100));
             return;
         }
         queue.add(attempt);
-        stepping.wake();
+        sendTask.wake();
     }
 
     /** Cancels the stream if it is stuck. Called periodically. */
     void check(long nowNanos) {
-        if (load.get() > 0) {
-            onWorker(() -> breakIfStuck(nowNanos));
+        if (pending.get() > 0) {
+            onWorker(() -> cancelIfStuck(nowNanos));
         }
     }
 
     void close() {
         closed = true;
         onWorker(() -> {
-            if (exchange != null) {
-                exchange.cancel("This node is shutting down");
+            if (stream != null) {
+                stream.cancel("This node is shutting down");
             }
             refuseQueue();
         });
@@ -106,20 +106,20 @@ final class ForwardLink {
         try {
             worker.execute(task);
         } catch (RejectedExecutionException shutDown) {
-            ended();
+            workerStopped();
         }
     }
 
-    private void ended() {
+    private void workerStopped() {
         closed = true;
         refuseQueue();
     }
 
-    private void step() {
+    private void sendQueued() {
         if (queue.isEmpty()) {
             return;
         }
-        ForwardStream open = closed ? null : opened();
+        ForwardStream open = closed ? null : openStream();
         if (open == null) {
             refuseQueue();
             return;
@@ -133,16 +133,16 @@ final class ForwardLink {
         }
     }
 
-    private @Nullable ForwardStream opened() {
-        if (exchange != null) {
-            return exchange;
+    private @Nullable ForwardStream openStream() {
+        if (stream != null) {
+            return stream;
         }
         Channel to = channel.get();
-        if (to == null || System.nanoTime() - openAgainNanos < 0) {
+        if (to == null || System.nanoTime() - reopenAtNanos < 0) {
             return null;
         }
-        exchange = ForwardStream.open(to, sender, new ExchangeEvents());
-        return exchange;
+        stream = ForwardStream.open(to, sender, new StreamListener());
+        return stream;
     }
 
     private List<CommandAttempt> takeFrame() {
@@ -150,23 +150,23 @@ final class ForwardLink {
         long now = System.nanoTime();
         int bytes = 0;
         CommandAttempt next = queue.peek();
-        while (next != null && frame.size() < limits.frameCommandsMax()) {
+        while (next != null && frame.size() < limits.maxFrameCommands()) {
             int size = next.encoded().length;
-            if (!frame.isEmpty() && bytes + size > limits.frameBytesMax()) {
+            if (!frame.isEmpty() && bytes + size > limits.maxFrameBytes()) {
                 break;
             }
             queue.remove();
             boolean late = next.deadlineNanos() - now < 1_000_000;
             if (late ? next.withdraw() : next.take()) {
                 if (late) {
-                    load.decrementAndGet();
+                    pending.decrementAndGet();
                     next.refused(SubmitRefusal.of(SubmitFailure.EXPIRED));
                 } else {
                     frame.add(next);
                     bytes += size;
                 }
             } else {
-                load.decrementAndGet(); // the router has withdrawn the attempt
+                pending.decrementAndGet(); // the router has withdrawn the attempt
             }
             next = queue.peek();
         }
@@ -175,35 +175,39 @@ final class ForwardLink {
 
     private void refuseQueue() {
         for (CommandAttempt next = queue.poll(); next != null; next = queue.poll()) {
-            load.decrementAndGet();
+            pending.decrementAndGet();
             if (next.withdraw()) {
                 next.refused(SubmitRefusal.of(SubmitFailure.CLOSED));
             }
         }
     }
 
-    private void breakIfStuck(long nowNanos) {
-        ForwardStream open = exchange;
+    private void cancelIfStuck(long nowNanos) {
+        ForwardStream open = stream;
         if (open == null) {
             return;
         }
-        if (open.silentNanos(nowNanos) > limits.silenceMax().toNanos()) {
+        if (open.silentNanos(nowNanos) > limits.responseTimeout().toNanos()) {
             open.cancel("The peer did not respond in time");
         } else if (!queue.isEmpty()
-                && open.blockedNanos(nowNanos) > limits.blockedMax().toNanos()) {
+                && open.blockedNanos(nowNanos) > limits.writeTimeout().toNanos()) {
             open.cancel(open.wasReady() ? "The peer stopped reading" : "The peer is not reachable");
         }
     }
 
-    private void handleFailure(ForwardStream broken, String why) {
-        if (exchange == broken) {
-            exchange = null;
-            failures = broken.wasAnswered() ? 0 : Math.min(failures + 1, 10);
-            long pause = Math.min(limits.backoffMax().toNanos(), FIRST_BACKOFF_NANOS << failures);
-            openAgainNanos =
-                    System.nanoTime() + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
+    private void handleFailure(ForwardStream broken, String reason) {
+        if (stream == broken) {
+            stream = null;
+            failures = broken.hasResponded() ? 0 : Math.min(failures + 1, 10);
+            long backoff = Math.min(limits.maxBackoff().toNanos(), FIRST_BACKOFF_NANOS << failures);
+            reopenAtNanos = System.nanoTime()
+                    + backoff / 2
+                    + ThreadLocalRandom.current().nextLong(backoff / 2 + 1);
             if (!closed && failures <= 1) {
-                LOG.atInfo().addKeyValue("peer", nodeId).addKeyValue("why", why).log("Forwarding stream failed");
+                LOG.atInfo()
+                        .addKeyValue("peer", nodeId)
+                        .addKeyValue("why", reason)
+                        .log("Forwarding stream failed");
             }
             metrics.streamBroke(nodeId);
             refuseQueue();
@@ -211,22 +215,22 @@ final class ForwardLink {
     }
 
     /** Handles the events of the stream, which arrive on gRPC threads. */
-    private final class ExchangeEvents implements ForwardStream.Events {
+    private final class StreamListener implements ForwardStream.Listener {
         @Override
         public void ready() {
-            stepping.wake();
+            sendTask.wake();
         }
 
         @Override
-        public void answered() {
-            load.decrementAndGet();
+        public void attemptCompleted() {
+            pending.decrementAndGet();
         }
 
         @Override
-        public void broke(ForwardStream exchange, String why) {
+        public void failed(ForwardStream stream, String reason) {
             onWorker(() -> {
-                exchange.giveUp();
-                handleFailure(exchange, why);
+                stream.failInFlight();
+                handleFailure(stream, reason);
             });
         }
     }

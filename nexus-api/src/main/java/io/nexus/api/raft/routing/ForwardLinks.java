@@ -26,20 +26,20 @@ public final class ForwardLinks implements AutoCloseable {
     /**
      * The size and time limits of forwarding.
      *
-     * @param loadMax the maximum number of commands that are queued or awaiting a response on one link
-     * @param frameCommandsMax the maximum number of commands in one frame
-     * @param frameBytesMax the maximum encoded size of the commands in one frame; a single command may exceed it
-     * @param blockedMax a stream that is not writable for this long is cancelled
-     * @param silenceMax a stream without a response for this long is cancelled; must exceed the leader's batch timeout
-     * @param backoffMax the maximum delay between attempts to open a stream
+     * @param maxPending the maximum number of commands that are queued or awaiting a response on one link
+     * @param maxFrameCommands the maximum number of commands in one frame
+     * @param maxFrameBytes the maximum encoded size of the commands in one frame; a single command may exceed it
+     * @param writeTimeout a stream that is not writable for this long is cancelled
+     * @param responseTimeout a stream without a response for this long is cancelled; must exceed the leader's batch timeout
+     * @param maxBackoff the maximum delay between attempts to open a stream
      */
     public record Limits(
-            int loadMax,
-            int frameCommandsMax,
-            int frameBytesMax,
-            Duration blockedMax,
-            Duration silenceMax,
-            Duration backoffMax) {
+            int maxPending,
+            int maxFrameCommands,
+            int maxFrameBytes,
+            Duration writeTimeout,
+            Duration responseTimeout,
+            Duration maxBackoff) {
         public static final Limits DEFAULT =
                 new Limits(8_192, 512, 128 << 10, Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofSeconds(1));
     }
@@ -86,7 +86,7 @@ public final class ForwardLinks implements AutoCloseable {
                 worker,
                 limits,
                 metrics);
-        metrics.gauge(ConsensusMetrics.FORWARD_PENDING, link::load, "peer", nodeId);
+        metrics.gauge(ConsensusMetrics.FORWARD_PENDING, link::pending, "peer", nodeId);
         return link;
     }
 }

@@ -18,38 +18,38 @@ import org.jspecify.annotations.Nullable;
  * frames. Thread-safe and non-blocking.
  */
 final class ForwardReplyWriter {
-    private static final int OUTCOMES_MAX = 512;
+    private static final int MAX_OUTCOMES_PER_REPLY = 512;
 
     private final ServerCallStreamObserver<ForwardReply> stream;
-    private final int unansweredMax;
+    private final int maxInFlight;
 
     private final Queue<ForwardedOutcome> queue = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger unanswered = new AtomicInteger();
-    private final CoalescingTask stepping;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final CoalescingTask writeTask;
     private final AtomicBoolean readPending = new AtomicBoolean();
-    private volatile boolean gone;
-    private volatile @Nullable Status closing;
+    private volatile boolean closed;
+    private volatile @Nullable Status closeStatus;
 
     /** Must be called before the handler of the gRPC call returns. */
-    ForwardReplyWriter(ServerCallStreamObserver<ForwardReply> stream, Executor worker, int unansweredMax) {
+    ForwardReplyWriter(ServerCallStreamObserver<ForwardReply> stream, Executor worker, int maxInFlight) {
         this.stream = stream;
-        this.stepping = new CoalescingTask(worker, this::step, this::gone);
-        this.unansweredMax = unansweredMax;
+        this.writeTask = new CoalescingTask(worker, this::writeQueued, this::abort);
+        this.maxInFlight = maxInFlight;
         stream.disableAutoRequest();
-        stream.setOnReadyHandler(stepping::wake);
-        stream.setOnCancelHandler(this::gone);
+        stream.setOnReadyHandler(writeTask::wake);
+        stream.setOnCancelHandler(this::abort);
         stream.request(1);
     }
 
     /** Records that this many commands have arrived and await a response. */
     void expect(int commands) {
-        unanswered.addAndGet(commands);
+        inFlight.addAndGet(commands);
     }
 
-    void answer(ForwardedOutcome outcome) {
-        if (!gone) {
+    void respond(ForwardedOutcome outcome) {
+        if (!closed) {
             queue.add(outcome);
-            stepping.wake();
+            writeTask.wake();
         }
     }
 
@@ -61,26 +61,26 @@ final class ForwardReplyWriter {
 
     /** Closes the stream after the queued responses have been written. */
     void close(Status status) {
-        closing = status;
-        stepping.wake();
+        closeStatus = status;
+        writeTask.wake();
     }
 
     /** Discards all responses, because the sender has disconnected. */
-    void gone() {
-        gone = true;
+    void abort() {
+        closed = true;
         queue.clear();
     }
 
     private void readIfRoom() {
-        if (unanswered.get() < unansweredMax && !gone && readPending.compareAndSet(true, false)) {
+        if (inFlight.get() < maxInFlight && !closed && readPending.compareAndSet(true, false)) {
             stream.request(1);
         }
     }
 
-    private void step() {
-        while (!gone && stream.isReady() && !queue.isEmpty()) {
+    private void writeQueued() {
+        while (!closed && stream.isReady() && !queue.isEmpty()) {
             ForwardReply.Builder reply = ForwardReply.newBuilder();
-            for (int i = 0; i < OUTCOMES_MAX; i++) {
+            for (int i = 0; i < MAX_OUTCOMES_PER_REPLY; i++) {
                 ForwardedOutcome next = queue.poll();
                 if (next == null) {
                     break;
@@ -88,12 +88,12 @@ final class ForwardReplyWriter {
                 reply.addOutcomes(next);
             }
             stream.onNext(reply.build());
-            unanswered.addAndGet(-reply.getOutcomesCount());
+            inFlight.addAndGet(-reply.getOutcomesCount());
             readIfRoom();
         }
-        Status status = closing;
-        if (status != null && !gone && queue.isEmpty()) {
-            gone = true;
+        Status status = closeStatus;
+        if (status != null && !closed && queue.isEmpty()) {
+            closed = true;
             if (status.isOk()) {
                 stream.onCompleted();
             } else {

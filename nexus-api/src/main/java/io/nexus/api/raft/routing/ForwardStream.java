@@ -32,46 +32,46 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
     private static final Logger LOG = LoggerFactory.getLogger(ForwardStream.class);
 
     private final ForwardLink.Sender sender;
-    private final Events events;
-    private final Map<Long, Sent> unanswered = new ConcurrentHashMap<>();
+    private final Listener listener;
+    private final Map<Long, Sent> inFlight = new ConcurrentHashMap<>();
     private final long openedNanos = System.nanoTime();
-    private volatile long heardNanos = openedNanos;
-    private volatile boolean wasAnswered;
-    private volatile long readyNanos;
+    private volatile long lastResponseNanos = openedNanos;
+    private volatile boolean hasResponded;
+    private volatile long lastReadyNanos;
     private volatile boolean wasReady;
     private volatile boolean ended;
     private @Nullable ClientCallStreamObserver<ForwardFrame> frames;
     private long lastId;
-    private boolean introduced;
+    private boolean identitySent;
 
-    private record Sent(CommandAttempt attempt, long nanos) {}
+    private record Sent(CommandAttempt attempt, long sentNanos) {}
 
     /** Receives the events of a stream, on any thread. Must not block or throw. */
-    interface Events {
+    interface Listener {
         void ready();
 
         /** Reports that a sent attempt has received its result. */
-        void answered();
+        void attemptCompleted();
 
-        void broke(ForwardStream exchange, String why);
+        void failed(ForwardStream stream, String reason);
     }
 
-    private ForwardStream(ForwardLink.Sender sender, Events events) {
+    private ForwardStream(ForwardLink.Sender sender, Listener listener) {
         this.sender = sender;
-        this.events = events;
+        this.listener = listener;
     }
 
-    static ForwardStream open(Channel channel, ForwardLink.Sender sender, Events events) {
-        ForwardStream exchange = new ForwardStream(sender, events);
+    static ForwardStream open(Channel channel, ForwardLink.Sender sender, Listener listener) {
+        ForwardStream stream = new ForwardStream(sender, listener);
         // Responses are delivered directly on the event loop, because none of their callbacks blocks.
-        ForwardServiceGrpc.newStub(channel).withExecutor(Runnable::run).forward(exchange);
-        return exchange;
+        ForwardServiceGrpc.newStub(channel).withExecutor(Runnable::run).forward(stream);
+        return stream;
     }
 
     @Override
     public void beforeStart(ClientCallStreamObserver<ForwardFrame> requests) {
         frames = requests;
-        requests.setOnReadyHandler(events::ready);
+        requests.setOnReadyHandler(listener::ready);
     }
 
     /** Returns whether the stream is connected and can send a frame without buffering it. */
@@ -80,7 +80,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
         boolean ready = open != null && !ended && open.isReady();
         if (ready) {
             wasReady = true;
-            readyNanos = System.nanoTime();
+            lastReadyNanos = System.nanoTime();
         }
         return ready;
     }
@@ -90,21 +90,21 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
     }
 
     /** Returns whether the peer has ever responded on this stream. */
-    boolean wasAnswered() {
-        return wasAnswered;
+    boolean hasResponded() {
+        return hasResponded;
     }
 
     /** Sends the attempts as one frame. They must have been taken, and their deadlines must not have passed. */
     void send(List<CommandAttempt> attempts) {
         long now = System.nanoTime();
         ForwardFrame.Builder frame = ForwardFrame.newBuilder();
-        if (!introduced) {
-            introduced = true;
+        if (!identitySent) {
+            identitySent = true;
             frame.setClusterId(sender.clusterId()).setFrom(sender.nodeId());
         }
         for (CommandAttempt attempt : attempts) {
             long id = ++lastId;
-            unanswered.put(id, new Sent(attempt, now));
+            inFlight.put(id, new Sent(attempt, now));
             frame.addCommands(ForwardedCommand.newBuilder()
                     .setId(id)
                     .setSegment(attempt.segment())
@@ -118,29 +118,29 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
     /** Returns the age of the oldest attempt in flight, or the time since the last response if that is shorter. */
     long silentNanos(long nowNanos) {
         long oldest = nowNanos;
-        for (Sent sent : unanswered.values()) {
-            oldest = Math.min(oldest, sent.nanos);
+        for (Sent sent : inFlight.values()) {
+            oldest = Math.min(oldest, sent.sentNanos);
         }
-        return nowNanos - Math.max(oldest, heardNanos);
+        return nowNanos - Math.max(oldest, lastResponseNanos);
     }
 
     /** Returns the time since the stream was last writable, or since it was opened if it never was. */
     long blockedNanos(long nowNanos) {
-        return nowNanos - (wasReady ? readyNanos : openedNanos);
+        return nowNanos - (wasReady ? lastReadyNanos : openedNanos);
     }
 
     /** Cancels the stream. The listener is notified when gRPC has closed it. */
-    void cancel(String why) {
+    void cancel(String reason) {
         ended = true;
-        frames().cancel(why, null);
+        frames().cancel(reason, null);
     }
 
     /** Reports an unknown outcome for each attempt in flight. Called after the stream has ended. */
-    void giveUp() {
-        for (Long id : List.copyOf(unanswered.keySet())) {
-            Sent sent = unanswered.remove(id);
+    void failInFlight() {
+        for (Long id : List.copyOf(inFlight.keySet())) {
+            Sent sent = inFlight.remove(id);
             if (sent != null) {
-                events.answered();
+                listener.attemptCompleted();
                 sent.attempt.refused(SubmitRefusal.of(SubmitFailure.UNKNOWN));
             }
         }
@@ -148,13 +148,13 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
 
     @Override
     public void onNext(ForwardReply reply) {
-        heardNanos = System.nanoTime();
-        wasAnswered = true;
+        lastResponseNanos = System.nanoTime();
+        hasResponded = true;
         for (ForwardedOutcome outcome : reply.getOutcomesList()) {
-            Sent sent = unanswered.remove(outcome.getId());
+            Sent sent = inFlight.remove(outcome.getId());
             if (sent != null) {
-                events.answered();
-                answer(sent.attempt, outcome);
+                listener.attemptCompleted();
+                deliverResult(sent.attempt, outcome);
             }
         }
     }
@@ -162,25 +162,25 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
     @Override
     public void onError(Throwable failure) {
         ended = true;
-        events.broke(this, String.valueOf(failure.getMessage()));
+        listener.failed(this, String.valueOf(failure.getMessage()));
     }
 
     @Override
     public void onCompleted() {
         ended = true;
         frames().onCompleted();
-        events.broke(this, "The peer closed the stream");
+        listener.failed(this, "The peer closed the stream");
     }
 
-    private static void answer(CommandAttempt attempt, ForwardedOutcome outcome) {
+    private static void deliverResult(CommandAttempt attempt, ForwardedOutcome outcome) {
         if (!outcome.getFailure().isEmpty()) {
             attempt.refused(refusal(outcome));
             return;
         }
-        CommandResult decided;
+        CommandResult result;
         try {
             Token token = new Token(attempt.segment(), outcome.getIncarnation(), outcome.getSeq());
-            decided = new CommandResult(OutcomeCodec.decode(outcome.getOutcome().asReadOnlyByteBuffer()), token);
+            result = new CommandResult(OutcomeCodec.decode(outcome.getOutcome().asReadOnlyByteBuffer()), token);
         } catch (RuntimeException malformed) {
             LOG.atError()
                     .addKeyValue("segment", attempt.segment())
@@ -189,7 +189,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
             attempt.refused(SubmitRefusal.of(SubmitFailure.UNKNOWN));
             return;
         }
-        attempt.decided(decided);
+        attempt.applied(result);
     }
 
     private static SubmitRefusal refusal(ForwardedOutcome outcome) {

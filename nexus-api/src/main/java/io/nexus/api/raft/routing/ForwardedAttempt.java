@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Offers a forwarded command to the local batcher, and writes its result to the sender's stream. */
-final class ForwardedAttempt implements CommandAttempt.Answers {
+final class ForwardedAttempt implements CommandAttempt.Callback {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedAttempt.class);
 
     private final long id;
@@ -31,15 +31,15 @@ final class ForwardedAttempt implements CommandAttempt.Answers {
     }
 
     /** Responds that the command was not accepted. */
-    static void refuse(ForwardedCommand command, SubmitFailure why, ForwardReplyWriter replies) {
-        new ForwardedAttempt(command.getId(), replies).refuse(SubmitRefusal.of(why));
+    static void refuse(ForwardedCommand command, SubmitFailure failure, ForwardReplyWriter replies) {
+        new ForwardedAttempt(command.getId(), replies).refuse(SubmitRefusal.of(failure));
     }
 
     static void offer(ForwardedCommand command, long nowNanos, SegmentBatchers batchers, ForwardReplyWriter replies) {
-        ForwardedAttempt answers = new ForwardedAttempt(command.getId(), replies);
+        ForwardedAttempt callback = new ForwardedAttempt(command.getId(), replies);
         SegmentBatcher batcher = batchers.get(command.getSegment());
         if (batcher == null) {
-            answers.refuse(SubmitRefusal.of(SubmitFailure.CLOSED));
+            callback.refuse(SubmitRefusal.of(SubmitFailure.CLOSED));
             return;
         }
         CommandAttempt attempt;
@@ -47,24 +47,24 @@ final class ForwardedAttempt implements CommandAttempt.Answers {
             byte[] encoded = command.getCommand().toByteArray();
             Envelope envelope = new Envelope(command.getCommandId(), CommandCodec.decode(ByteBuffer.wrap(encoded)));
             long deadline = nowNanos + TimeUnit.MILLISECONDS.toNanos(command.getBudgetMs());
-            attempt = new CommandAttempt(command.getSegment(), envelope, encoded, deadline, answers);
+            attempt = new CommandAttempt(command.getSegment(), envelope, encoded, deadline, callback);
         } catch (RuntimeException malformed) {
             LOG.atError()
                     .addKeyValue("segment", command.getSegment())
                     .setCause(malformed)
                     .log("Failed to decode a forwarded command");
-            answers.refuse(SubmitRefusal.of(SubmitFailure.CLOSED));
+            callback.refuse(SubmitRefusal.of(SubmitFailure.CLOSED));
             return;
         }
         batcher.offer(attempt);
     }
 
     @Override
-    public void decided(CommandAttempt attempt, CommandResult decided) {
-        Token token = decided.token();
-        replies.answer(ForwardedOutcome.newBuilder()
+    public void applied(CommandAttempt attempt, CommandResult result) {
+        Token token = result.token();
+        replies.respond(ForwardedOutcome.newBuilder()
                 .setId(id)
-                .setOutcome(UnsafeByteOperations.unsafeWrap(OutcomeCodec.encode(decided.outcome())))
+                .setOutcome(UnsafeByteOperations.unsafeWrap(OutcomeCodec.encode(result.outcome())))
                 .setIncarnation(token.incarnation())
                 .setSeq(token.seq())
                 .build());
@@ -83,6 +83,6 @@ final class ForwardedAttempt implements CommandAttempt.Answers {
         if (refusal.leaderHint() != null) {
             outcome.setLeaderHint(refusal.leaderHint());
         }
-        replies.answer(outcome.build());
+        replies.respond(outcome.build());
     }
 }

@@ -40,39 +40,44 @@ import org.jspecify.annotations.Nullable;
  * handle all retries and deadlines.
  */
 public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.Listener {
-    private static final long FAR_NANOS = TimeUnit.DAYS.toNanos(1);
+    private static final long MAX_TIMEOUT_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private final String selfId;
     private final RaftGroupView groups;
     private final LeaderHints hints;
-    private final IntFunction<List<String>> seats;
+    private final IntFunction<List<String>> otherReplicas;
     private final SegmentBatchers batchers;
     private final ForwardLinks links;
     private final RoutingProblems problems;
     private final ConsensusMetrics metrics;
     private final Limits limits;
     private final RandomGenerator random;
-    private final PauseGuard pauses;
+    private final PauseGuard pauseGuard;
     private final OutageTracker outages;
 
     private final Set<RoutedCommand> pending = ConcurrentHashMap.newKeySet();
     /** The last known leader of each segment, for error messages. */
-    private final Map<Integer, String> lastOwners = new ConcurrentHashMap<>();
+    private final Map<Integer, String> lastLeaders = new ConcurrentHashMap<>();
 
-    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicInteger pendingCount = new AtomicInteger();
     private volatile boolean stopping;
     private volatile IntSupplier clusterLevel = () -> FeatureLevel.BASE;
 
     /**
      * The size and time limits of routing.
      *
-     * @param pendingMax the maximum number of pending commands from this node's clients
-     * @param commandBytesMax the maximum encoded size of a command
-     * @param margin how long before the caller's deadline the router gives up, capped at a tenth of the remaining time
-     * @param patience the duration after which an outage makes new commands fail fast
-     * @param soon the timeout of a command during such an outage
+     * @param maxPending the maximum number of pending commands from this node's clients
+     * @param maxCommandBytes the maximum encoded size of a command
+     * @param deadlineMargin how long before the caller's deadline the router gives up, capped at a tenth of the remaining time
+     * @param failFastAfter the duration after which an outage makes new commands fail fast
+     * @param failFastTimeout the timeout of a command during such an outage
      */
-    public record Limits(int pendingMax, int commandBytesMax, Duration margin, Duration patience, Duration soon) {
+    public record Limits(
+            int maxPending,
+            int maxCommandBytes,
+            Duration deadlineMargin,
+            Duration failFastAfter,
+            Duration failFastTimeout) {
         public static final Limits DEFAULT =
                 new Limits(16_384, 512 << 10, Duration.ofMillis(300), Duration.ofSeconds(6), Duration.ofMillis(500));
     }
@@ -80,32 +85,32 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     /**
      * The components through which the router finds and reaches leaders.
      *
-     * @param seats returns the other nodes that are assigned a voting replica of a segment
+     * @param otherReplicas returns the other nodes that are assigned a voting replica of a segment
      */
     public record Routes(
             String selfId,
             RaftGroupView groups,
             LeaderHints hints,
-            IntFunction<List<String>> seats,
+            IntFunction<List<String>> otherReplicas,
             SegmentBatchers batchers,
             ForwardLinks links,
-            PauseGuard pauses) {}
+            PauseGuard pauseGuard) {}
 
     public LeaderCommandRouter(
             Routes routes, RoutingProblems problems, ConsensusMetrics metrics, Limits limits, RandomGenerator random) {
         this.selfId = routes.selfId;
         this.groups = routes.groups;
         this.hints = routes.hints;
-        this.seats = routes.seats;
+        this.otherReplicas = routes.otherReplicas;
         this.batchers = routes.batchers;
         this.links = routes.links;
-        this.pauses = routes.pauses;
+        this.pauseGuard = routes.pauseGuard;
         this.problems = problems;
         this.metrics = metrics;
         this.limits = limits;
         this.random = random;
-        this.outages = new OutageTracker(limits.patience, groups::owner);
-        metrics.gauge(ConsensusMetrics.ROUTED_PENDING, count::get);
+        this.outages = new OutageTracker(limits.failFastAfter, groups::leader);
+        metrics.gauge(ConsensusMetrics.ROUTED_PENDING, pendingCount::get);
     }
 
     @Override
@@ -115,39 +120,39 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
             return refuse(Problem.upgradeRequired("This request", command.requiredFeatureLevel(), featureLevel()));
         }
         byte[] encoded = CommandCodec.encode(command);
-        if (encoded.length > limits.commandBytesMax) {
-            return refuse(problems.tooLarge(encoded.length, limits.commandBytesMax));
+        if (encoded.length > limits.maxCommandBytes) {
+            return refuse(problems.tooLarge(encoded.length, limits.maxCommandBytes));
         }
         long now = System.nanoTime();
         if (stopping) {
             return refuse(problems.shuttingDown());
         }
         if (deadlineNanos - now <= 0) {
-            return refuse(problems.noTime(segment));
+            return refuse(problems.deadlinePassed(segment));
         }
-        if (pauses.refuses(now)) {
+        if (pauseGuard.refuses(now)) {
             return refuse(problems.paused());
         }
-        if (count.incrementAndGet() > limits.pendingMax) {
-            count.decrementAndGet();
+        if (pendingCount.incrementAndGet() > limits.maxPending) {
+            pendingCount.decrementAndGet();
             metrics.overloaded();
-            return refuse(problems.tooManyPending(limits.pendingMax));
+            return refuse(problems.tooManyPending(limits.maxPending));
         }
         Envelope envelope = new Envelope(commandId, command);
         RoutedCommand routed =
-                new RoutedCommand(segment, envelope, encoded, answerBy(segment, deadlineNanos, now), this);
+                new RoutedCommand(segment, envelope, encoded, responseDeadline(segment, deadlineNanos, now), this);
         pending.add(routed);
         route(routed);
         return routed.future();
     }
 
-    private long answerBy(int segment, long deadlineNanos, long now) {
-        long left = deadlineNanos - now;
-        left -= Math.min(limits.margin.toNanos(), left / 10);
-        if (outages.isLong(segment, now)) {
-            left = Math.min(left, limits.soon.toNanos());
+    private long responseDeadline(int segment, long deadlineNanos, long now) {
+        long remaining = deadlineNanos - now;
+        remaining -= Math.min(limits.deadlineMargin.toNanos(), remaining / 10);
+        if (outages.shouldFailFast(segment, now)) {
+            remaining = Math.min(remaining, limits.failFastTimeout.toNanos());
         }
-        return now + Math.min(left, FAR_NANOS);
+        return now + Math.min(remaining, MAX_TIMEOUT_NANOS);
     }
 
     @Override
@@ -166,7 +171,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     }
 
     public int pending() {
-        return count.get();
+        return pendingCount.get();
     }
 
     /** Refuses new commands and fails the pending ones, with an unknown outcome if they may have been applied. */
@@ -174,18 +179,18 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
         stopping = true;
         for (RoutedCommand command : pending) {
             command.abandon();
-            finish(command, command.perhapsApplied() ? unknown(command) : problems.shuttingDown());
+            fail(command, command.possiblyApplied() ? unknown(command) : problems.shuttingDown());
         }
     }
 
     private void route(RoutedCommand command) {
         int segment = command.segment();
-        String owner = groups.owner(segment);
-        if (owner != null && !owner.equals(lastOwners.get(segment))) {
-            lastOwners.put(segment, owner);
+        String leader = groups.leader(segment);
+        if (leader != null && !leader.equals(lastLeaders.get(segment))) {
+            lastLeaders.put(segment, leader);
         }
-        String target = target(command, owner);
-        CommandAttempt attempt = command.attempt(target, target != null && target.equals(owner), clusterLevel);
+        String target = target(command, leader);
+        CommandAttempt attempt = command.nextAttempt(target, target != null && target.equals(leader), clusterLevel);
         if (target == null) {
             attempt.refused(SubmitRefusal.of(SubmitFailure.NOT_LEADER));
         } else if (!target.equals(selfId)) {
@@ -204,14 +209,14 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
      * Returns the node to send the next attempt to. A node without a running replica knows the leader only from hints,
      * so it sends every second attempt to one of the replicas, which redirects it if necessary.
      */
-    private @Nullable String target(RoutedCommand command, @Nullable String owner) {
+    private @Nullable String target(RoutedCommand command, @Nullable String leader) {
         int segment = command.segment();
-        int tries = command.tries();
-        if (batchers.get(segment) != null || (owner != null && tries % 2 == 0)) {
-            return owner;
+        int attemptCount = command.attemptCount();
+        if (batchers.get(segment) != null || (leader != null && attemptCount % 2 == 0)) {
+            return leader;
         }
-        List<String> members = seats.apply(segment);
-        return members.isEmpty() ? owner : members.get(tries / 2 % members.size());
+        List<String> members = otherReplicas.apply(segment);
+        return members.isEmpty() ? leader : members.get(attemptCount / 2 % members.size());
     }
 
     /**
@@ -220,40 +225,40 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
      *
      * @param segments the number of segments, excluding the meta group
      */
-    public void look(int segments, long nowNanos) {
+    public void detectOutages(int segments, long nowNanos) {
         for (int segment = 0; segment <= segments; segment++) {
-            if (groups.owner(segment) == null) {
-                outages.failed(segment, null, nowNanos);
+            if (groups.leader(segment) == null) {
+                outages.recordFailure(segment, null, nowNanos);
             }
         }
     }
 
     /** Fails commands that have timed out, retries those that are due, and reroutes those sent to a former leader. */
     public void sweep(long nowNanos) {
-        if (count.get() == 0) {
+        if (pendingCount.get() == 0) {
             return;
         }
-        Map<Integer, String> owners = new HashMap<>();
+        Map<Integer, String> leaders = new HashMap<>();
         for (RoutedCommand command : pending) {
-            if (command.isLate(nowNanos)) {
+            if (command.isTimedOut(nowNanos)) {
                 command.abandon();
-                finish(command, command.perhapsApplied() ? unknown(command) : noLeader(command, nowNanos));
-            } else if (command.isWaiting(nowNanos)) {
+                fail(command, command.possiblyApplied() ? unknown(command) : noLeader(command, nowNanos));
+            } else if (command.isRetryDue(nowNanos)) {
                 retry(command);
-            } else if (isWithFormerOwner(command, owners)) {
+            } else if (isSentToFormerLeader(command, leaders)) {
                 command.abandon();
                 retry(command);
             }
         }
     }
 
-    private boolean isWithFormerOwner(RoutedCommand command, Map<Integer, String> owners) {
-        String former = command.withOwner();
+    private boolean isSentToFormerLeader(RoutedCommand command, Map<Integer, String> leaders) {
+        String former = command.inFlightLeader();
         if (former == null || former.equals(selfId)) {
             return false;
         }
-        String owner = owners.computeIfAbsent(command.segment(), groups::owner);
-        return owner != null && !owner.equals(former);
+        String leader = leaders.computeIfAbsent(command.segment(), groups::leader);
+        return leader != null && !leader.equals(former);
     }
 
     private void retry(RoutedCommand command) {
@@ -262,11 +267,11 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
     }
 
     @Override
-    public void decided(RoutedCommand command, CommandResult decided) {
-        outages.decided(command.segment());
-        if (command.future().complete(decided)) {
-            metrics.decided();
-            forget(command);
+    public void applied(RoutedCommand command, CommandResult result) {
+        outages.recordSuccess(command.segment());
+        if (command.future().complete(result)) {
+            metrics.commandApplied();
+            removePending(command);
         }
     }
 
@@ -278,40 +283,40 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
                 && !refusal.leaderHint().equals(target)) {
             hints.redirect(command.segment(), refusal.leaderHint());
         }
-        if (refusal.failure() == SubmitFailure.OVERLOADED && !command.perhapsApplied()) {
-            finish(command, problems.overloaded(command.segment(), target, refusal.retryAfterMillis()));
+        if (refusal.failure() == SubmitFailure.OVERLOADED && !command.possiblyApplied()) {
+            fail(command, problems.overloaded(command.segment(), target, refusal.retryAfterMillis()));
             return;
         }
         long now = System.nanoTime();
         if (refusal.failure() != SubmitFailure.OVERLOADED && refusal.failure() != SubmitFailure.EXPIRED) {
-            outages.failed(command.segment(), command.owner(), now);
+            outages.recordFailure(command.segment(), command.leader(), now);
         }
         command.pauseUntil(now + TimeUnit.MILLISECONDS.toNanos(random.nextInt(20, 51)));
     }
 
     private Problem unknown(RoutedCommand command) {
-        return problems.unknown(command.segment(), command.target());
+        return problems.outcomeUnknown(command.segment(), command.target());
     }
 
     private Problem noLeader(RoutedCommand command, long nowNanos) {
         int segment = command.segment();
-        return problems.noLeader(segment, lastOwners.get(segment), outages.millis(segment, nowNanos));
+        return problems.noLeader(segment, lastLeaders.get(segment), outages.outageMillis(segment, nowNanos));
     }
 
-    private void finish(RoutedCommand command, Problem problem) {
+    private void fail(RoutedCommand command, Problem problem) {
         if (command.future().completeExceptionally(problem.exception())) {
-            metrics.notDecided(label(problem.reason()));
-            forget(command);
+            metrics.commandFailed(label(problem.reason()));
+            removePending(command);
         }
     }
 
-    private void forget(RoutedCommand command) {
+    private void removePending(RoutedCommand command) {
         pending.remove(command);
-        count.decrementAndGet();
+        pendingCount.decrementAndGet();
     }
 
     private CompletableFuture<CommandResult> refuse(Problem problem) {
-        metrics.notDecided(label(problem.reason()));
+        metrics.commandFailed(label(problem.reason()));
         return CompletableFuture.failedFuture(problem.exception());
     }
 

@@ -16,70 +16,70 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutageTracker {
     /** Failures that are further apart than this belong to separate outages. */
-    private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_FAILURE_GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ConcurrentMap<Integer, Outage> outages = new ConcurrentHashMap<>();
-    private final long patienceNanos;
-    private final IntFunction<@Nullable String> owners;
+    private final long failFastAfterNanos;
+    private final IntFunction<@Nullable String> leaders;
 
     /**
      * One outage.
      *
-     * @param failed the leaders that were tried without success since it began
+     * @param failedLeaders the leaders that were tried without success since it began
      */
-    private record Outage(long beganNanos, long lastNanos, Set<String> failed) {
+    private record Outage(long beganNanos, long lastFailureNanos, Set<String> failedLeaders) {
         Outage with(Outage next) {
-            Set<String> all = failed;
-            if (!failed.containsAll(next.failed)) {
-                all = new HashSet<>(failed);
-                all.addAll(next.failed);
+            Set<String> all = failedLeaders;
+            if (!failedLeaders.containsAll(next.failedLeaders)) {
+                all = new HashSet<>(failedLeaders);
+                all.addAll(next.failedLeaders);
             }
-            return new Outage(beganNanos, next.lastNanos, all);
+            return new Outage(beganNanos, next.lastFailureNanos, all);
         }
     }
 
     /**
      * Creates a tracker.
      *
-     * @param patience the duration after which an outage counts as long; must exceed a normal failover
-     * @param owners returns the leader of a segment, as far as this node knows
+     * @param failFastAfter the duration after which an outage counts as long; must exceed a normal failover
+     * @param leaders returns the leader of a segment, as far as this node knows
      */
-    OutageTracker(Duration patience, IntFunction<@Nullable String> owners) {
-        this.patienceNanos = patience.toNanos();
-        this.owners = owners;
+    OutageTracker(Duration failFastAfter, IntFunction<@Nullable String> leaders) {
+        this.failFastAfterNanos = failFastAfter.toNanos();
+        this.leaders = leaders;
     }
 
     /** Records a failed attempt. The leader is null if none was known. */
-    void failed(int segment, @Nullable String owner, long nowNanos) {
+    void recordFailure(int segment, @Nullable String leader, long nowNanos) {
         outages.merge(
                 segment,
-                new Outage(nowNanos, nowNanos, owner == null ? Set.of() : Set.of(owner)),
+                new Outage(nowNanos, nowNanos, leader == null ? Set.of() : Set.of(leader)),
                 (known, next) -> isOver(known, nowNanos) ? next : known.with(next));
     }
 
-    void decided(int segment) {
+    void recordSuccess(int segment) {
         if (!outages.isEmpty()) {
             outages.remove(segment);
         }
     }
 
     /** Returns whether the outage has lasted long enough that new commands should fail fast. */
-    boolean isLong(int segment, long nowNanos) {
+    boolean shouldFailFast(int segment, long nowNanos) {
         Outage outage = outages.get(segment);
-        if (outage == null || isOver(outage, nowNanos) || nowNanos - outage.beganNanos <= patienceNanos) {
+        if (outage == null || isOver(outage, nowNanos) || nowNanos - outage.beganNanos <= failFastAfterNanos) {
             return false;
         }
-        String owner = owners.apply(segment);
-        return owner == null || outage.failed.contains(owner);
+        String leader = leaders.apply(segment);
+        return leader == null || outage.failedLeaders.contains(leader);
     }
 
     /** Returns the duration of the segment's outage; 0 if there is none. */
-    long millis(int segment, long nowNanos) {
+    long outageMillis(int segment, long nowNanos) {
         Outage outage = outages.get(segment);
         return outage == null ? 0 : Math.max(0, (nowNanos - outage.beganNanos) / 1_000_000);
     }
 
     private static boolean isOver(Outage outage, long nowNanos) {
-        return nowNanos - outage.lastNanos > GAP_NANOS;
+        return nowNanos - outage.lastFailureNanos > MAX_FAILURE_GAP_NANOS;
     }
 }

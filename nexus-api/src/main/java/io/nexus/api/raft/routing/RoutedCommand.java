@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a client command from submission to response. At most one attempt is current at a time; earlier ones
  * have failed or were abandoned. Thread-safe.
  */
-final class RoutedCommand implements CommandAttempt.Answers {
+final class RoutedCommand implements CommandAttempt.Callback {
     /** An attempt that states its age is proposed within this time or not at all, and the age includes this time. */
     private static final long AGED_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -26,20 +26,20 @@ final class RoutedCommand implements CommandAttempt.Answers {
     private final int segment;
     private final Envelope envelope;
     private final byte[] encoded;
-    private final long answerByNanos;
+    private final long responseDeadlineNanos;
     private final CompletableFuture<CommandResult> future = new CompletableFuture<>();
     private final Listener listener;
     private final AtomicReference<@Nullable CommandAttempt> current = new AtomicReference<>();
-    private volatile boolean perhapsApplied;
+    private volatile boolean possiblyApplied;
     private volatile @Nullable String target;
-    private volatile @Nullable String owner;
+    private volatile @Nullable String leader;
     private volatile long retryAtNanos = never();
     /** Written only by the thread that starts an attempt, and only one thread does so at a time. */
-    private int tries;
+    private int attemptCount;
 
     /** Receives the results of attempts, on any thread. */
     interface Listener {
-        void decided(RoutedCommand command, CommandResult decided);
+        void applied(RoutedCommand command, CommandResult result);
 
         /** Reports that the current attempt has failed. Not called for an abandoned attempt. */
         void refused(RoutedCommand command, SubmitRefusal refusal);
@@ -48,14 +48,14 @@ final class RoutedCommand implements CommandAttempt.Answers {
     /**
      * Creates the command.
      *
-     * @param answerByNanos the {@link System#nanoTime} at which the router gives up, shortly before the caller's
+     * @param responseDeadlineNanos the {@link System#nanoTime} at which the router gives up, shortly before the caller's
      *     deadline
      */
-    RoutedCommand(int segment, Envelope envelope, byte[] encoded, long answerByNanos, Listener listener) {
+    RoutedCommand(int segment, Envelope envelope, byte[] encoded, long responseDeadlineNanos, Listener listener) {
         this.segment = segment;
         this.envelope = envelope;
         this.encoded = encoded;
-        this.answerByNanos = answerByNanos;
+        this.responseDeadlineNanos = responseDeadlineNanos;
         this.listener = listener;
     }
 
@@ -68,8 +68,8 @@ final class RoutedCommand implements CommandAttempt.Answers {
     }
 
     /** Returns whether any attempt has ended with an unknown outcome. */
-    boolean perhapsApplied() {
-        return perhapsApplied;
+    boolean possiblyApplied() {
+        return possiblyApplied;
     }
 
     /** Returns the node id to which the last attempt was sent. */
@@ -80,20 +80,20 @@ final class RoutedCommand implements CommandAttempt.Answers {
 
     /** Returns the target of the last attempt if it was believed to be the leader, or null if it was just a replica. */
     @Nullable
-    String owner() {
-        return owner;
+    String leader() {
+        return leader;
     }
 
-    int tries() {
-        return tries;
+    int attemptCount() {
+        return attemptCount;
     }
 
-    boolean isLate(long nowNanos) {
-        return nowNanos - answerByNanos >= 0;
+    boolean isTimedOut(long nowNanos) {
+        return nowNanos - responseDeadlineNanos >= 0;
     }
 
     /** Returns whether no attempt is in flight and the pause after the last one has passed. */
-    boolean isWaiting(long nowNanos) {
+    boolean isRetryDue(long nowNanos) {
         return current.get() == null && nowNanos - retryAtNanos >= 0;
     }
 
@@ -102,27 +102,27 @@ final class RoutedCommand implements CommandAttempt.Answers {
      * replica.
      */
     @Nullable
-    String withOwner() {
-        return current.get() == null ? null : owner;
+    String inFlightLeader() {
+        return current.get() == null ? null : leader;
     }
 
     /**
      * Creates the next attempt and makes it the current one. Must not be called while there is a current attempt.
      *
-     * @param isOwner whether the node is believed to be the leader, rather than just a replica
+     * @param isLeader whether the node is believed to be the leader, rather than just a replica
      * @param featureLevel supplies the cluster's feature level; called only for a retry
      */
-    CommandAttempt attempt(@Nullable String nodeId, boolean isOwner, IntSupplier featureLevel) {
+    CommandAttempt nextAttempt(@Nullable String nodeId, boolean isLeader, IntSupplier featureLevel) {
         Command command = envelope.command();
         boolean statesAge = command instanceof Retry
-                || (perhapsApplied
+                || (possiblyApplied
                         && Retry.dependsOnWindow(command)
                         && featureLevel.getAsInt() >= FeatureLevel.LEVEL_1);
         CommandAttempt attempt =
-                statesAge ? agedAttempt() : new CommandAttempt(segment, envelope, encoded, answerByNanos, this);
+                statesAge ? agedAttempt() : new CommandAttempt(segment, envelope, encoded, responseDeadlineNanos, this);
         target = nodeId;
-        owner = isOwner ? nodeId : null;
-        tries++;
+        leader = isLeader ? nodeId : null;
+        attemptCount++;
         current.set(attempt);
         return attempt;
     }
@@ -133,7 +133,7 @@ final class RoutedCommand implements CommandAttempt.Answers {
      */
     private CommandAttempt agedAttempt() {
         long now = System.nanoTime();
-        long proposeBy = now + Math.min(answerByNanos - now, AGED_ATTEMPT_NANOS);
+        long proposeBy = now + Math.min(responseDeadlineNanos - now, AGED_ATTEMPT_NANOS);
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, proposeBy - submittedNanos));
         Retry retry = Retry.of(envelope.command(), ageMillis);
         return new CommandAttempt(
@@ -148,19 +148,19 @@ final class RoutedCommand implements CommandAttempt.Answers {
     void abandon() {
         CommandAttempt abandoned = current.getAndSet(null);
         if (abandoned != null && !abandoned.withdraw()) {
-            perhapsApplied = true;
+            possiblyApplied = true;
         }
     }
 
     @Override
-    public void decided(CommandAttempt attempt, CommandResult decided) {
-        listener.decided(this, decided); // the result of any attempt is valid, because all share the command id
+    public void applied(CommandAttempt attempt, CommandResult result) {
+        listener.applied(this, result); // the result of any attempt is valid, because all share the command id
     }
 
     @Override
     public void refused(CommandAttempt attempt, SubmitRefusal refusal) {
-        if (refusal.unknown()) {
-            perhapsApplied = true;
+        if (refusal.outcomeUnknown()) {
+            possiblyApplied = true;
         }
         if (current.get() != attempt) {
             return; // the attempt was abandoned

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the client errors for commands that got no outcome. Each says whether anything changed and what to do next.
  */
 public final class RoutingProblems {
-    private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final UnaryOperator<String> nodeName;
     private final IntFunction<@Nullable String> onlyNode;
@@ -27,80 +27,80 @@ public final class RoutingProblems {
         this.onlyNode = onlyNode;
     }
 
-    Problem noLeader(int segment, @Nullable String lastOwner, long outageMillis) {
+    Problem noLeader(int segment, @Nullable String lastLeader, long outageMillis) {
         String since = outageMillis < 1_000 ? "" : " for " + outageMillis / 1_000 + " s";
         String only = onlyNode.apply(segment);
         if (only != null) {
             return Problem.retry(
                     Reason.NO_LEADER,
-                    SOON,
+                    RETRY_AFTER,
                     "%s holds single-replica pools and exists only on node %s, which this node has been unable"
                             + " to reach%s. Nothing was changed. Send the request to that node, or retry when it"
                             + " is back.",
-                    segment(segment),
+                    segmentName(segment),
                     nodeName.apply(only),
                     since);
         }
         return Problem.retry(
                 Reason.NO_LEADER,
-                SOON,
+                RETRY_AFTER,
                 "%s has had no leader that this node can reach%s (last known: %s). Nothing was changed."
                         + " Retry, on another node if this one may be partitioned. Run `nexus status` to see the"
                         + " replicas.",
-                segment(segment),
+                segmentName(segment),
                 since,
-                lastOwner == null ? "none" : nodeName.apply(lastOwner));
+                lastLeader == null ? "none" : nodeName.apply(lastLeader));
     }
 
-    Problem unknown(int segment, @Nullable String owner) {
+    Problem outcomeUnknown(int segment, @Nullable String leader) {
         return Problem.of(
                 Reason.OUTCOME_UNKNOWN,
                 "The leader of %s (%s) did not respond in time, so the change may have been made. Repeat"
                         + " the request, which has no second effect, or look up the current state.",
-                lower(segment(segment)),
-                owner == null ? "unknown" : nodeName.apply(owner));
+                decapitalize(segmentName(segment)),
+                leader == null ? "unknown" : nodeName.apply(leader));
     }
 
-    Problem overloaded(int segment, @Nullable String owner, long retryAfterMillis) {
+    Problem overloaded(int segment, @Nullable String leader, long retryAfterMillis) {
         return Problem.retry(
                 Reason.OVERLOADED,
                 Duration.ofMillis(Math.max(50, retryAfterMillis)),
                 "The leader of %s (%s) has more requests queued than it can serve in time. Nothing was"
                         + " changed. Retry "
                         + "later.",
-                lower(segment(segment)),
-                owner == null ? "unknown" : nodeName.apply(owner));
+                decapitalize(segmentName(segment)),
+                leader == null ? "unknown" : nodeName.apply(leader));
     }
 
     Problem tooManyPending(int limit) {
         return Problem.retry(
                 Reason.OVERLOADED,
-                SOON,
+                RETRY_AFTER,
                 "This node has reached its limit of %d requests in flight. Nothing was changed. Retry"
                         + " later, or on another node.",
                 limit);
     }
 
-    Problem noTime(int segment) {
+    Problem deadlinePassed(int segment) {
         return Problem.retry(
                 Reason.NO_LEADER,
-                SOON,
+                RETRY_AFTER,
                 "The request's deadline passed before it could be sent to %s. Nothing was changed. Retry"
                         + " with a longer timeout.",
-                lower(segment(segment)));
+                decapitalize(segmentName(segment)));
     }
 
     Problem paused() {
         return Problem.retry(
                 Reason.NODE_STARTING,
-                SOON,
+                RETRY_AFTER,
                 "This node was paused for several seconds and is refusing writes that may have arrived"
                         + " during the pause. Nothing was changed. Retry, or use another node.");
     }
 
     Problem shuttingDown() {
         return Problem.retry(
-                Reason.NO_LEADER, SOON, "This node is shutting down. Nothing was changed. Use another node.");
+                Reason.NO_LEADER, RETRY_AFTER, "This node is shutting down. Nothing was changed. Use another node.");
     }
 
     Problem tooLarge(int bytes, int limit) {
@@ -111,11 +111,11 @@ public final class RoutingProblems {
                 limit);
     }
 
-    private static String segment(int segment) {
+    private static String segmentName(int segment) {
         return segment == 0 ? "The meta group" : "Segment " + segment;
     }
 
-    private static String lower(String sentenceStart) {
+    private static String decapitalize(String sentenceStart) {
         return Character.toLowerCase(sentenceStart.charAt(0)) + sentenceStart.substring(1);
     }
 }

@@ -8,7 +8,7 @@ import java.net.Socket;
 
 /** Probes the TCP port on which a Ratis server listens. Stateless. */
 public final class RaftPort {
-    private static final int ANSWER_MILLIS = 200;
+    private static final int CONNECT_TIMEOUT_MILLIS = 200;
 
     private RaftPort() {}
 
@@ -16,12 +16,14 @@ public final class RaftPort {
      * Returns true if the host refuses the connection, which means that the process is gone. Returns false if it
      * accepts or stays silent. Blocks for up to 200 ms, plus the time to resolve the host name.
      */
-    public static boolean refuses(String address) {
+    public static boolean refusesConnections(String address) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);
-        String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        String hostWithoutBrackets = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(bare, Integer.parseInt(address.substring(colon + 1))), ANSWER_MILLIS);
+            socket.connect(
+                    new InetSocketAddress(hostWithoutBrackets, Integer.parseInt(address.substring(colon + 1))),
+                    CONNECT_TIMEOUT_MILLIS);
             return false;
         } catch (ConnectException refused) {
             return true;

@@ -29,21 +29,21 @@ public final class RaftRpcType implements RpcType {
     }
 
     private static final class Factory extends GrpcFactory {
-        private final CommitIndexNotifier news;
+        private final CommitIndexNotifier commitNotifier;
 
         Factory(Parameters parameters) {
             super(parameters);
-            this.news = CommitIndexNotifier.of(parameters);
+            this.commitNotifier = CommitIndexNotifier.of(parameters);
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return ForcedElectionLimiter.over(super.newRaftServerRpc(server), server.getProperties());
+            return ForcedElectionLimiter.wrap(super.newRaftServerRpc(server), server.getProperties());
         }
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division group, LeaderState leader, FollowerInfo follower) {
-            return new PromptAppender(group, leader, follower, news);
+            return new PromptAppender(group, leader, follower, commitNotifier);
         }
     }
 }

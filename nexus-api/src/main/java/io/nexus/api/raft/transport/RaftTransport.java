@@ -22,36 +22,37 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
  * Customizes the gRPC server of Ratis. It replaces the unbounded thread pool with two threads, and installs
- * {@link RecipientCheck}, {@link DurableReplies} and {@link MemberConnections}. It also blocks the client and admin
+ * {@link RecipientCheck}, {@link DurableReplies} and {@link RaftConnectionMonitor}. It also blocks the client and admin
  * services of Ratis: Nexus calls those inside the JVM, so on the port they would only be an attack surface.
  */
 public final class RaftTransport implements GrpcServices.Customizer, AutoCloseable {
     private static final int THREADS = 2;
-    private static final String MEMBERS_SERVICE = "RaftServerProtocolService";
+    private static final String RAFT_PROTOCOL_SERVICE = "RaftServerProtocolService";
 
-    private final RecipientCheck addressee;
+    private final RecipientCheck recipientCheck;
     private final DurableReplies replies;
-    private final CommitIndexNotifier news = new CommitIndexNotifier();
-    private final MemberConnections connections;
+    private final CommitIndexNotifier commitNotifier = new CommitIndexNotifier();
+    private final RaftConnectionMonitor connections;
     private final ExecutorService executor = Threads.daemons("raft-grpc").fixedPool(THREADS);
 
     /**
      * Creates the customizer.
      *
      * @param nodeId the id of this node; messages addressed to another id are refused
-     * @param synced returns the index of a Raft group's last log entry on disk, or -1 if the group is not running
-     * @param ended receives the node id of a peer whose connection has closed; must not block
+     * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not running
+     * @param onConnectionClosed receives the node id of a peer whose connection has closed; must not block
      */
-    public RaftTransport(String nodeId, ToLongFunction<RaftGroupId> synced, Consumer<String> ended) {
-        this.addressee = new RecipientCheck(nodeId);
-        this.replies = new DurableReplies(synced);
-        this.connections = new MemberConnections(ended);
+    public RaftTransport(
+            String nodeId, ToLongFunction<RaftGroupId> lastSyncedIndex, Consumer<String> onConnectionClosed) {
+        this.recipientCheck = new RecipientCheck(nodeId);
+        this.replies = new DurableReplies(lastSyncedIndex);
+        this.connections = new RaftConnectionMonitor(onConnectionClosed);
     }
 
     public void customize(Parameters parameters) {
         RaftSocketOptions.enable();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, this);
-        news.putInto(parameters);
+        commitNotifier.putInto(parameters);
     }
 
     @Override
@@ -60,25 +61,25 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
         return builder.executor(executor)
                 .addTransportFilter(connections)
                 .intercept(connections)
-                .intercept(addressee)
+                .intercept(recipientCheck)
                 .intercept(replies)
-                .intercept(new MembersOnly());
+                .intercept(new RaftProtocolOnly());
     }
 
     @Override
     public void close() {
-        news.close();
+        commitNotifier.close();
         replies.close();
         executor.shutdown();
     }
 
     /** Rejects calls to every service but the server-to-server Raft protocol. */
-    private static final class MembersOnly implements ServerInterceptor {
+    private static final class RaftProtocolOnly implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             String service = call.getMethodDescriptor().getServiceName();
-            if (service != null && service.endsWith(MEMBERS_SERVICE)) {
+            if (service != null && service.endsWith(RAFT_PROTOCOL_SERVICE)) {
                 return next.startCall(call, headers);
             }
             call.close(

@@ -18,16 +18,16 @@ import org.apache.ratis.conf.Parameters;
  */
 public final class CommitIndexNotifier implements AutoCloseable {
     /** Long enough for a back-to-back entry to carry the commit index, which saves the extra heartbeat. */
-    private static final long AFTER_MILLIS = 5;
+    private static final long NOTIFY_DELAY_MILLIS = 5;
 
     private final Set<PromptAppender> waiting = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean due = new AtomicBoolean();
-    private final ScheduledThreadPoolExecutor later =
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final ScheduledThreadPoolExecutor timer =
             Threads.daemons("raft-commit-notifier").scheduler();
 
     public CommitIndexNotifier() {
-        later.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-        later.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     public void putInto(Parameters parameters) {
@@ -38,22 +38,22 @@ public final class CommitIndexNotifier implements AutoCloseable {
         return parameters.getNonNull(CommitIndexNotifier.class.getName(), CommitIndexNotifier.class);
     }
 
-    void tellSoon(PromptAppender appender) {
-        if (waiting.add(appender) && due.compareAndSet(false, true)) {
-            var unused = later.schedule(this::tell, AFTER_MILLIS, TimeUnit.MILLISECONDS);
+    void scheduleNotification(PromptAppender appender) {
+        if (waiting.add(appender) && scheduled.compareAndSet(false, true)) {
+            var unused = timer.schedule(this::notifyFollowers, NOTIFY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void tell() {
-        due.set(false);
+    private void notifyFollowers() {
+        scheduled.set(false);
         for (PromptAppender appender : waiting) {
             waiting.remove(appender);
-            appender.tell();
+            appender.sendCommitIndex();
         }
     }
 
     @Override
     public void close() {
-        later.shutdown();
+        timer.shutdown();
     }
 }

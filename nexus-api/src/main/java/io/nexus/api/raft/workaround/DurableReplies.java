@@ -34,87 +34,87 @@ import org.slf4j.LoggerFactory;
  */
 public final class DurableReplies implements ServerInterceptor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DurableReplies.class);
-    private static final long AGAIN_MILLIS = 5;
+    private static final long POLL_INTERVAL_MILLIS = 5;
 
-    private final ToLongFunction<RaftGroupId> synced;
-    private final ScheduledThreadPoolExecutor later =
+    private final ToLongFunction<RaftGroupId> lastSyncedIndex;
+    private final ScheduledThreadPoolExecutor timer =
             Threads.daemons("raft-replies").scheduler();
 
     /**
      * Creates the interceptor.
      *
-     * @param synced returns the index of a Raft group's last log entry on disk, or -1 if the group is not running
+     * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not running
      */
-    public DurableReplies(ToLongFunction<RaftGroupId> synced) {
-        this.synced = synced;
-        later.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    public DurableReplies(ToLongFunction<RaftGroupId> lastSyncedIndex) {
+        this.lastSyncedIndex = lastSyncedIndex;
+        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return next.startCall(new Waiting<>(call), headers);
+        return next.startCall(new DelayingCall<>(call), headers);
     }
 
     @Override
     public void close() {
-        later.shutdown();
+        timer.shutdown();
     }
 
-    private boolean isEarly(Object message) {
+    private boolean isPremature(Object message) {
         return message instanceof AppendEntriesReplyProto reply
                 && reply.getResult() == AppendResult.SUCCESS
                 && !reply.getIsHearbeat()
                 && reply.getMatchIndex()
-                        > synced.applyAsLong(RaftGroupId.valueOf(
+                        > lastSyncedIndex.applyAsLong(RaftGroupId.valueOf(
                                 reply.getServerReply().getRaftGroupId().getId()));
     }
 
     /** Holds the premature replies of one call. Its lock serializes the release of held replies with new replies. */
-    private final class Waiting<Q, A> extends SimpleForwardingServerCall<Q, A> {
-        private final Queue<A> early = new ArrayDeque<>();
+    private final class DelayingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private final Queue<A> held = new ArrayDeque<>();
         private boolean closed;
 
-        Waiting(ServerCall<Q, A> call) {
+        DelayingCall(ServerCall<Q, A> call) {
             super(call);
         }
 
         @Override
         public synchronized void sendMessage(A message) {
-            if (!isEarly(message)) {
+            if (!isPremature(message)) {
                 super.sendMessage(message);
                 return;
             }
-            if (early.isEmpty()) {
+            if (held.isEmpty()) {
                 LOG.atInfo().log("Delaying the acknowledgement of a resent entry until it is on disk");
-                askAgain();
+                schedulePoll();
             }
-            early.add(message);
+            held.add(message);
         }
 
         @Override
         public synchronized void close(Status status, Metadata trailers) {
             closed = true;
-            early.clear();
+            held.clear();
             super.close(status, trailers);
         }
 
-        private void askAgain() {
-            if (!later.isShutdown()) {
-                later.schedule(this::letGo, AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+        private void schedulePoll() {
+            if (!timer.isShutdown()) {
+                timer.schedule(this::releaseDurable, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
 
-        private synchronized void letGo() {
+        private synchronized void releaseDurable() {
             if (closed || isCancelled()) {
-                early.clear();
+                held.clear();
                 return;
             }
-            for (A first = early.peek(); first != null && !isEarly(first); first = early.peek()) {
-                super.sendMessage(early.remove());
+            for (A first = held.peek(); first != null && !isPremature(first); first = held.peek()) {
+                super.sendMessage(held.remove());
             }
-            if (!early.isEmpty()) {
-                askAgain();
+            if (!held.isEmpty()) {
+                schedulePoll();
             }
         }
     }

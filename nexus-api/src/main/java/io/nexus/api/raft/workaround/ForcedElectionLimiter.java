@@ -40,43 +40,43 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ForcedElectionLimiter implements InvocationHandler {
     /** The deadline of a forced vote request, as a fraction of the minimum election timeout. */
-    private static final double SHARE = 0.9;
+    private static final double DEADLINE_FRACTION = 0.9;
 
-    private final GrpcServices wire;
-    private final long answerNanos;
-    private final long roundNanos;
+    private final GrpcServices transport;
+    private final long voteTimeoutNanos;
+    private final long maxRoundNanos;
     /** The last pre-vote that this node sent, by Raft group id. */
-    private final Map<ByteString, Asked> asked = new ConcurrentHashMap<>();
+    private final Map<ByteString, PreVote> lastPreVotes = new ConcurrentHashMap<>();
 
-    private final ScheduledThreadPoolExecutor clock =
+    private final ScheduledThreadPoolExecutor deadlineTimer =
             Threads.daemons("raft-vote-deadlines").scheduler();
 
-    private record Asked(long term, long nanos) {}
+    private record PreVote(long term, long sentNanos) {}
 
     /**
      * Creates the handler.
      *
-     * @param roundNanos the longest time that Ratis waits for votes
+     * @param maxRoundNanos the longest time that Ratis waits for votes
      */
-    private ForcedElectionLimiter(GrpcServices wire, long answerNanos, long roundNanos) {
-        this.wire = wire;
-        this.answerNanos = answerNanos;
-        this.roundNanos = roundNanos;
-        clock.setRemoveOnCancelPolicy(true);
+    private ForcedElectionLimiter(GrpcServices transport, long voteTimeoutNanos, long maxRoundNanos) {
+        this.transport = transport;
+        this.voteTimeoutNanos = voteTimeoutNanos;
+        this.maxRoundNanos = maxRoundNanos;
+        deadlineTimer.setRemoveOnCancelPolicy(true);
     }
 
-    public static GrpcServices over(GrpcServices wire, RaftProperties properties) {
+    public static GrpcServices wrap(GrpcServices transport, RaftProperties properties) {
         long timeoutMin = RaftServerConfigKeys.Rpc.timeoutMin(properties).toLong(TimeUnit.NANOSECONDS);
         long timeoutMax = RaftServerConfigKeys.Rpc.timeoutMax(properties).toLong(TimeUnit.NANOSECONDS);
         return (GrpcServices) Proxy.newProxyInstance(
                 ForcedElectionLimiter.class.getClassLoader(),
                 new Class<?>[] {GrpcServices.class},
-                new ForcedElectionLimiter(wire, (long) (timeoutMin * SHARE), timeoutMax));
+                new ForcedElectionLimiter(transport, (long) (timeoutMin * DEADLINE_FRACTION), timeoutMax));
     }
 
     /** Returns the Ratis transport behind the proxy, for code that needs its concrete class. */
-    public static GrpcServicesImpl wire(RaftServerRpc over) {
-        return (GrpcServicesImpl) ((ForcedElectionLimiter) Proxy.getInvocationHandler(over)).wire;
+    public static GrpcServicesImpl unwrap(RaftServerRpc proxy) {
+        return (GrpcServicesImpl) ((ForcedElectionLimiter) Proxy.getInvocationHandler(proxy)).transport;
     }
 
     @Override
@@ -85,12 +85,12 @@ public final class ForcedElectionLimiter implements InvocationHandler {
             return voteOrReconnect(request);
         }
         if (method.getName().equals("close")) {
-            clock.shutdownNow();
-            RatisTransportCloser.close(wire);
+            deadlineTimer.shutdownNow();
+            RatisTransportCloser.close(transport);
             return null;
         }
         try {
-            return method.invoke(wire, arguments);
+            return method.invoke(transport, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }
@@ -102,7 +102,7 @@ public final class ForcedElectionLimiter implements InvocationHandler {
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() == Status.Code.UNAVAILABLE) {
                 RaftPeerId peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
-                ConnectBackoff.reset((GrpcServicesImpl) wire, peer);
+                ConnectBackoff.reset((GrpcServicesImpl) transport, peer);
             }
             throw e;
         }
@@ -111,18 +111,19 @@ public final class ForcedElectionLimiter implements InvocationHandler {
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws Exception {
         ByteString group = request.getServerRequest().getRaftGroupId().getId();
         if (request.getPreVote()) {
-            asked.put(group, new Asked(request.getCandidateTerm(), System.nanoTime()));
-            return wire.requestVote(request);
+            lastPreVotes.put(group, new PreVote(request.getCandidateTerm(), System.nanoTime()));
+            return transport.requestVote(request);
         }
-        Asked before = asked.get(group);
-        boolean isWanted = before != null
-                && before.term == request.getCandidateTerm() - 1
-                && System.nanoTime() - before.nanos <= roundNanos;
-        return isWanted ? wire.requestVote(request) : soon(() -> wire.requestVote(request));
+        PreVote preVote = lastPreVotes.get(group);
+        boolean followsPreVote = preVote != null
+                && preVote.term == request.getCandidateTerm() - 1
+                && System.nanoTime() - preVote.sentNanos <= maxRoundNanos;
+        return followsPreVote ? transport.requestVote(request) : callWithDeadline(() -> transport.requestVote(request));
     }
 
-    private RequestVoteReplyProto soon(Callable<RequestVoteReplyProto> call) throws Exception {
-        CancellableContext context = Context.current().withDeadlineAfter(answerNanos, TimeUnit.NANOSECONDS, clock);
+    private RequestVoteReplyProto callWithDeadline(Callable<RequestVoteReplyProto> call) throws Exception {
+        CancellableContext context =
+                Context.current().withDeadlineAfter(voteTimeoutNanos, TimeUnit.NANOSECONDS, deadlineTimer);
         try {
             return context.call(call);
         } finally {

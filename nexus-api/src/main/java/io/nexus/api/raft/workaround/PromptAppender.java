@@ -22,20 +22,20 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  * </ul>
  */
 public final class PromptAppender extends GrpcLogAppender {
-    private final CommitIndexNotifier news;
+    private final CommitIndexNotifier commitNotifier;
     private final LostEntryDetector lostEntries = new LostEntryDetector();
     /** The highest commit index that a request to the follower has carried so far. */
-    private volatile long toldIndex = RaftLog.INVALID_LOG_INDEX;
+    private volatile long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
 
     public PromptAppender(
-            RaftServer.Division group, LeaderState leader, FollowerInfo follower, CommitIndexNotifier news) {
+            RaftServer.Division group, LeaderState leader, FollowerInfo follower, CommitIndexNotifier commitNotifier) {
         super(group, leader, follower);
-        this.news = news;
+        this.commitNotifier = commitNotifier;
     }
 
     @Override
     public GrpcServicesImpl getServerRpc() {
-        return ForcedElectionLimiter.wire(getServer().getRaftServer().getServerRpc());
+        return ForcedElectionLimiter.unwrap(getServer().getRaftServer().getServerRpc());
     }
 
     /**
@@ -49,8 +49,8 @@ public final class PromptAppender extends GrpcLogAppender {
         }
         if (shouldSendAppendEntries() || getLeaderState().isFollowerBootstrapping(getFollower())) {
             super.notifyLogAppender();
-        } else if (hasNews()) {
-            news.tellSoon(this);
+        } else if (hasUnsentCommitIndex()) {
+            commitNotifier.scheduleNotification(this);
         }
     }
 
@@ -67,16 +67,16 @@ public final class PromptAppender extends GrpcLogAppender {
     }
 
     /** Returns whether the follower has all committed entries but has not been sent the current commit index. */
-    private boolean hasNews() {
+    private boolean hasUnsentCommitIndex() {
         long committed = getRaftLog().getLastCommittedIndex();
-        return committed > toldIndex && getFollower().getMatchIndex() >= committed;
+        return committed > sentCommitIndex && getFollower().getMatchIndex() >= committed;
     }
 
     /** Sends the commit index in a heartbeat, unless another request has carried it in the meantime. */
-    void tell() {
+    void sendCommitIndex() {
         // While entries are in flight, a heartbeat cannot advance the commit index. Their response triggers another
         // notification.
-        if (hasNews() && !hasPendingDataRequests()) {
+        if (hasUnsentCommitIndex() && !hasPendingDataRequests()) {
             triggerHeartbeat();
         }
     }
@@ -86,8 +86,8 @@ public final class PromptAppender extends GrpcLogAppender {
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
         if (request != null) {
             // A follower advances its commit index only up to the last entry that the request matches.
-            long shown = request.getPreviousLog().getIndex() + request.getEntriesCount();
-            toldIndex = Math.max(toldIndex, Math.min(request.getLeaderCommit(), shown));
+            long lastMatchedIndex = request.getPreviousLog().getIndex() + request.getEntriesCount();
+            sentCommitIndex = Math.max(sentCommitIndex, Math.min(request.getLeaderCommit(), lastMatchedIndex));
         }
         return request;
     }

@@ -54,7 +54,7 @@ public final class RaftAddressResolver implements AutoCloseable {
     /** Must be called before the server starts. */
     public void install(RaftServer server) {
         PeerProxyMap<?> connections =
-                ForcedElectionLimiter.wire(server.getServerRpc()).getProxies();
+                ForcedElectionLimiter.unwrap(server.getServerRpc()).getProxies();
         try {
             Field field = PeerProxyMap.class.getDeclaredField("createProxy");
             field.setAccessible(true);

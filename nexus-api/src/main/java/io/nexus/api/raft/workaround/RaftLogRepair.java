@@ -38,15 +38,15 @@ public final class RaftLogRepair {
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d{1,18})");
     private static final Pattern MARKER = Pattern.compile("\\d{1,18}_(\\d{1,18})");
 
-    private final SizeInBytes entryMax;
+    private final SizeInBytes maxEntrySize;
 
     /**
      * Creates the repair.
      *
-     * @param entryMax the maximum entry size that Ratis is configured with
+     * @param maxEntrySize the maximum entry size that Ratis is configured with
      */
-    public RaftLogRepair(SizeInBytes entryMax) {
-        this.entryMax = entryMax;
+    public RaftLogRepair(SizeInBytes maxEntrySize) {
+        this.maxEntrySize = maxEntrySize;
     }
 
     /** One log file; {@code end} is -1 if it has no entry. */
@@ -97,7 +97,7 @@ public final class RaftLogRepair {
             LogSegment.readSegmentFile(
                     file.toFile(),
                     segment.getStartEnd(),
-                    entryMax,
+                    maxEntrySize,
                     CorruptionPolicy.EXCEPTION,
                     null,
                     entry -> last.set(entry.getIndex()));

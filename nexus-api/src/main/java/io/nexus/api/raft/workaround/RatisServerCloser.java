@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
 public final class RatisServerCloser {
     private static final Logger LOG = LoggerFactory.getLogger(RatisServerCloser.class);
     /** A normal wait takes milliseconds. A thread that is found waiting in two checks in a row is deadlocked. */
-    private static final long LOOK_MILLIS = 1_500;
+    private static final long CHECK_INTERVAL_MILLIS = 1_500;
 
     private RatisServerCloser() {}
 
     /** Blocks until the server is closed. */
     public static void close(Closeable server) throws IOException {
         CountDownLatch closed = new CountDownLatch(1);
-        Threads.daemons("raft-close-watch").start(() -> watch(closed));
+        Threads.daemons("raft-close-watch").start(() -> interruptDeadlockedThreads(closed));
         try {
             server.close();
         } finally {
@@ -39,27 +39,27 @@ public final class RatisServerCloser {
         }
     }
 
-    private static void watch(CountDownLatch closed) {
+    private static void interruptDeadlockedThreads(CountDownLatch closed) {
         try {
-            Set<Thread> before = new HashSet<>();
-            while (!closed.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-                Set<Thread> waiting = waiting();
+            Set<Thread> previouslyWaiting = new HashSet<>();
+            while (!closed.await(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+                Set<Thread> waiting = threadsAwaitingEviction();
                 for (Thread thread : waiting) {
-                    if (before.contains(thread)) {
+                    if (previouslyWaiting.contains(thread)) {
                         LOG.atWarn()
                                 .addKeyValue("thread", thread.getName())
                                 .log("Interrupting a thread that deadlocked while closing a Raft log");
                         thread.interrupt();
                     }
                 }
-                before = waiting;
+                previouslyWaiting = waiting;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static Set<Thread> waiting() {
+    private static Set<Thread> threadsAwaitingEviction() {
         Set<Thread> waiting = new HashSet<>();
         Thread.getAllStackTraces().forEach((thread, frames) -> {
             boolean waits = Arrays.stream(frames)

@@ -19,17 +19,17 @@ import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
  * It only saves time and has no test of its own; it can be removed when Ratis skips the quiet period.
  */
 final class RatisTransportCloser {
-    private static final long LOOK_MILLIS = 5;
+    private static final long POLL_INTERVAL_MILLIS = 5;
 
     private RatisTransportCloser() {}
 
     /** Blocks until the port and all connections are closed. */
-    static void close(GrpcServices wire) throws IOException {
-        List<EventLoopGroup> loops = loops(wire);
+    static void close(GrpcServices transport) throws IOException {
+        List<EventLoopGroup> loops = eventLoops(transport);
         CompletableFuture<Void> closed = new CompletableFuture<>();
         Thread closing = Threads.daemons("raft-transport-close").start(() -> {
             try {
-                wire.close();
+                transport.close();
                 closed.complete(null);
             } catch (IOException | RuntimeException e) {
                 closed.completeExceptionally(e);
@@ -37,16 +37,16 @@ final class RatisTransportCloser {
         });
         try {
             while (closing.isAlive() && (loops.isEmpty() || !loops.stream().allMatch(EventLoopGroup::isShuttingDown))) {
-                closing.join(LOOK_MILLIS);
+                closing.join(POLL_INTERVAL_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("Interrupted while closing the Raft transport");
         }
-        failure(closed);
+        rethrowFailure(closed);
     }
 
-    private static void failure(CompletableFuture<Void> closed) throws IOException {
+    private static void rethrowFailure(CompletableFuture<Void> closed) throws IOException {
         try {
             closed.getNow(null);
         } catch (CompletionException e) {
@@ -54,13 +54,13 @@ final class RatisTransportCloser {
         }
     }
 
-    private static List<EventLoopGroup> loops(GrpcServices wire) {
+    private static List<EventLoopGroup> eventLoops(GrpcServices transport) {
         List<EventLoopGroup> loops = new ArrayList<>();
-        for (Field field : wire.getClass().getDeclaredFields()) {
+        for (Field field : transport.getClass().getDeclaredFields()) {
             if (EventLoopGroup.class.isAssignableFrom(field.getType())) {
                 try {
                     field.setAccessible(true);
-                    loops.add((EventLoopGroup) field.get(wire));
+                    loops.add((EventLoopGroup) field.get(transport));
                 } catch (ReflectiveOperationException | RuntimeException e) {
                     return List.of();
                 }

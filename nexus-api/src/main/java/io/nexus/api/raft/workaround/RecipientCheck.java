@@ -33,14 +33,14 @@ public final class RecipientCheck implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new Checked<>(call, next.startCall(call, headers));
+        return new CheckingListener<>(call, next.startCall(call, headers));
     }
 
-    private final class Checked<Q, A> extends SimpleForwardingServerCallListener<Q> {
+    private final class CheckingListener<Q, A> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, A> call;
         private boolean refused;
 
-        Checked(ServerCall<Q, A> call, ServerCall.Listener<Q> next) {
+        CheckingListener(ServerCall<Q, A> call, ServerCall.Listener<Q> next) {
             super(next);
             this.call = call;
         }
@@ -78,12 +78,12 @@ public final class RecipientCheck implements ServerInterceptor {
     }
 
     private boolean isForSelf(Object message) {
-        RaftRpcRequestProto request = request(message);
+        RaftRpcRequestProto request = header(message);
         return request == null || request.getReplyId().equals(self);
     }
 
     /** Returns the header that names the sender and recipient, or null if the message is not a Raft request. */
-    public static @Nullable RaftRpcRequestProto request(Object message) {
+    public static @Nullable RaftRpcRequestProto header(Object message) {
         if (message instanceof AppendEntriesRequestProto append) {
             return append.getServerRequest();
         }

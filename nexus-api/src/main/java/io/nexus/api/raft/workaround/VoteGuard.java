@@ -40,9 +40,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class VoteGuard {
     private static final Logger LOG = LoggerFactory.getLogger(VoteGuard.class);
-    private static final String SPARE = "spare-vote";
-    private static final int BLOCK = 4096;
-    private static final int TRIES = 3;
+    private static final String SPARE_FILE = "spare-vote";
+    private static final int BLOCK_BYTES = 4096;
+    private static final int MAX_RESTORE_ATTEMPTS = 3;
 
     private final RaftGroupDirectory directory;
     private final Supplier<Collection<HostedGroup>> hosted;
@@ -55,16 +55,16 @@ public final class VoteGuard {
     /**
      * Returns whether any vote is missing from the disk. Also creates missing spare blocks, if there is space. Blocks.
      */
-    public synchronized boolean lost() {
+    public synchronized boolean checkForLostVotes() {
         boolean lost = false;
         for (HostedGroup group : hosted.get()) {
             Path root = directory.of(group.division().getGroup().getGroupId());
             try {
-                if (!Files.exists(RaftMeta.in(root))) {
+                if (!Files.exists(RaftMeta.pathIn(root))) {
                     continue; // the group is being created or removed
                 }
-                lost |= RaftMeta.read(RaftMeta.in(root)) == null;
-                prepare(root);
+                lost |= RaftMeta.read(RaftMeta.pathIn(root)) == null;
+                allocateSpare(root);
             } catch (IOException e) {
                 LOG.atDebug()
                         .addKeyValue("group", root)
@@ -80,21 +80,21 @@ public final class VoteGuard {
      * closed, or the process must exit afterwards, because the restore could overwrite a newer vote that Ratis writes
      * concurrently.
      */
-    public void keep(Duration atMost) {
-        Thread keeping = Threads.daemons("nexus-votes").start(this::keepAll);
+    public void restore(Duration timeout) {
+        Thread restorer = Threads.daemons("nexus-votes").start(this::restoreAll);
         try {
-            keeping.join(TimeUnit.NANOSECONDS.toMillis(atMost.toNanos()));
+            restorer.join(TimeUnit.NANOSECONDS.toMillis(timeout.toNanos()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private synchronized void keepAll() {
+    private synchronized void restoreAll() {
         for (HostedGroup group : hosted.get()) {
             Path root = directory.of(group.division().getGroup().getGroupId());
             try {
-                if (Files.exists(RaftMeta.in(root)) && RaftMeta.read(RaftMeta.in(root)) == null) {
-                    keep(group, root);
+                if (Files.exists(RaftMeta.pathIn(root)) && RaftMeta.read(RaftMeta.pathIn(root)) == null) {
+                    restore(group, root);
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.atError().addKeyValue("group", root).setCause(e).log("Failed to restore a vote");
@@ -102,42 +102,43 @@ public final class VoteGuard {
         }
     }
 
-    private static void keep(HostedGroup group, Path root) throws IOException {
-        for (int i = 0; i < TRIES; i++) {
-            RaftStorageMetadata last = group.vote();
-            putBack(root, new RaftMeta(last.getTerm(), last.getVotedFor().toString()));
+    private static void restore(HostedGroup group, Path root) throws IOException {
+        for (int i = 0; i < MAX_RESTORE_ATTEMPTS; i++) {
+            RaftStorageMetadata last = group.persistedVote();
+            replaceWithSpare(
+                    root, new RaftMeta(last.getTerm(), last.getVotedFor().toString()));
             LOG.atWarn()
                     .addKeyValue("segment", group.segment())
                     .addKeyValue("term", last.getTerm())
                     .log("Restored a vote that was lost to a full disk");
-            if (last.equals(group.vote())) {
+            if (last.equals(group.persistedVote())) {
                 return;
             }
         }
     }
 
     /** Allocates the spare block, unless it exists. */
-    static void prepare(Path group) throws IOException {
-        Path spare = group.resolve(SPARE);
-        if (Files.exists(spare) && Files.size(spare) == BLOCK) {
+    static void allocateSpare(Path group) throws IOException {
+        Path spare = group.resolve(SPARE_FILE);
+        if (Files.exists(spare) && Files.size(spare) == BLOCK_BYTES) {
             return;
         }
-        write(spare, new byte[BLOCK], Set.of(CREATE, WRITE));
+        write(spare, new byte[BLOCK_BYTES], Set.of(CREATE, WRITE));
     }
 
-    /** Replaces the vote file with the spare block. Needs no free space if {@link #prepare} was called before. */
-    static void putBack(Path group, RaftMeta vote) throws IOException {
-        Path spare = group.resolve(SPARE);
-        write(spare, vote.bytes(BLOCK), Set.of(CREATE, WRITE));
-        Path file = RaftMeta.in(group);
+    /** Replaces the vote file with the spare block. Needs no free space if {@link #allocateSpare} was called before. */
+    static void replaceWithSpare(Path group, RaftMeta vote) throws IOException {
+        Path spare = group.resolve(SPARE_FILE);
+        write(spare, vote.toBytes(BLOCK_BYTES), Set.of(CREATE, WRITE));
+        Path file = RaftMeta.pathIn(group);
         Files.move(spare, file, ATOMIC_MOVE, REPLACE_EXISTING);
         try (FileChannel parent = FileChannel.open(file.resolveSibling("."), READ)) {
             parent.force(true);
         }
     }
 
-    private static void write(Path file, byte[] bytes, Set<StandardOpenOption> how) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, how)) {
+    private static void write(Path file, byte[] bytes, Set<StandardOpenOption> options) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, options)) {
             ByteBuffer rest = ByteBuffer.wrap(bytes);
             while (rest.hasRemaining()) {
                 channel.write(rest, rest.position());

@@ -66,7 +66,7 @@ final class Upstreams {
 
     /** The owner, then members, then everybody else; only nodes that are not known to be down. */
     List<String> sources(int stream) {
-        @Nullable String owner = groups.owner(stream);
+        @Nullable String owner = groups.leader(stream);
         List<String> members = members(stream);
         return candidates(stream).stream()
                 .map(UpstreamPolicy.Candidate::nodeId)
@@ -86,7 +86,7 @@ final class Upstreams {
     }
 
     private List<UpstreamPolicy.Candidate> candidates(int stream) {
-        @Nullable String owner = groups.owner(stream);
+        @Nullable String owner = groups.leader(stream);
         List<String> members = members(stream);
         List<PeerProgress.Progress> heard = progress.of(stream);
         List<UpstreamPolicy.Candidate> candidates = new ArrayList<>();

@@ -89,7 +89,7 @@ public final class BindingSweeper implements AutoCloseable {
 
     private void quietly(int segment) {
         try {
-            if (selfId.equals(groups.owner(segment))) {
+            if (selfId.equals(groups.leader(segment))) {
                 slice(segment, System.nanoTime());
             }
         } catch (RuntimeException e) {

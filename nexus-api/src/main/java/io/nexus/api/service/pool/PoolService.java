@@ -289,7 +289,7 @@ public final class PoolService {
 
     /** The node that decides about a pool now; null while it is unknown. */
     public @Nullable String owner(PoolEntry pool) {
-        return ages.groups().owner(pool.segment());
+        return ages.groups().leader(pool.segment());
     }
 
     /**
@@ -383,7 +383,7 @@ public final class PoolService {
         PoolUse use = directory.use(entry.instance());
         return new PoolView(
                 entry,
-                ages.groups().owner(entry.segment()),
+                ages.groups().leader(entry.segment()),
                 lone.nodeOf(entry),
                 use != null ? use : new PoolUse(0, AddressPlan.of(entry.spec()).allocatable(), false),
                 directory.forecast(entry.instance()),

@@ -70,7 +70,7 @@ public final class ShrinkMonitor implements AutoCloseable {
         PoolUse use = directory.use(pool.instance());
         if (use != null && use.leaving() > 0) {
             leaving.look(store, pool, TimeUnit.SECONDS.toNanos(READ_PAUSE_SECONDS));
-        } else if (selfId.equals(groups.owner(pool.segment()))) {
+        } else if (selfId.equals(groups.leader(pool.segment()))) {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
             CompletableFuture<Boolean> unused = shrinking.end(pool, deadline).whenComplete((done, thrown) -> {
                 if (thrown == null && done) {

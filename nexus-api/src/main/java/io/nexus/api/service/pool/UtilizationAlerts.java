@@ -60,7 +60,7 @@ public final class UtilizationAlerts implements StorePoolDirectory.CrossingListe
         String direction = to > from ? "up" : "down";
         meters.counter(MetricNames.POOL_CROSSINGS, "pool", pool.spec().id(), "direction", direction)
                 .inc();
-        if (!selfId.equals(groups.owner(pool.segment()))) {
+        if (!selfId.equals(groups.leader(pool.segment()))) {
             return;
         }
         LOG.atWarn()

@@ -94,7 +94,7 @@ public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServ
         word.allocations()
                 .forEach(allocation ->
                         answer.addAllocations(UnsafeByteOperations.unsafeWrap(AllocationCodec.encode(allocation))));
-        @Nullable String owner = groups.owner(word.segment());
+        @Nullable String owner = groups.leader(word.segment());
         return (owner == null ? answer : answer.setLeaderHint(owner)).build();
     }
 

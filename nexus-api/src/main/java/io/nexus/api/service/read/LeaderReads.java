@@ -100,7 +100,7 @@ final class LeaderReads {
             Map<Integer, String> owners = new TreeMap<>();
             Set<Integer> open = new TreeSet<>();
             for (int segment : segments) {
-                @Nullable String owner = groups.owner(segment);
+                @Nullable String owner = groups.leader(segment);
                 if (owner == null) {
                     open.add(segment);
                 } else {
@@ -131,7 +131,7 @@ final class LeaderReads {
             Map<Integer, String> elsewhere = new TreeMap<>();
             Set<Integer> open = new TreeSet<>();
             for (Word word : reply.words) {
-                @Nullable String next = reply.hints.getOrDefault(word.segment(), groups.owner(word.segment()));
+                @Nullable String next = reply.hints.getOrDefault(word.segment(), groups.leader(word.segment()));
                 if (word.confirmed()) {
                     confirmed.add(word);
                 } else if (follow && next != null && !next.equals(asked)) {

@@ -168,14 +168,14 @@ public final class ClusterService {
                                 plan.isLone(segment) ? 0 : arcs.start(segment),
                                 plan.isLone(segment) ? 0 : arcs.end(segment),
                                 plan.seats().get(segment),
-                                sources.groups().owner(segment),
+                                sources.groups().leader(segment),
                                 poolsOf(segment, pools)))
                         .toList());
     }
 
     private NodeStatus node(NodeEntry node, ClusterPlan plan) {
         int led = (int) plan.groups()
-                .filter(segment -> Objects.equals(sources.groups().owner(segment), node.nodeId()))
+                .filter(segment -> Objects.equals(sources.groups().leader(segment), node.nodeId()))
                 .count();
         int hosted = (int) plan.seats().stream()
                 .filter(seats -> seats.contains(node.nodeId()))
@@ -197,10 +197,10 @@ public final class ClusterService {
                 group.members().isEmpty() ? sources.cluster().plan().seats().get(segment) : group.members();
         return new SegmentStatus(
                 segment,
-                sources.groups().owner(segment),
+                sources.groups().leader(segment),
                 members,
                 group.leaderReady() ? "owner" : group.hosted() ? "member" : "follower",
-                group.ownTerm(),
+                group.raftTerm(),
                 position == null ? 0 : position.incarnation(),
                 position == null ? 0 : position.seq(),
                 staleness,

@@ -23,7 +23,7 @@ class PauseGuardTest {
     @Test
     void refuses_beatsGoOn_no() {
         for (long seconds = 0; seconds <= 20; seconds += 2) {
-            guard.beat(at(seconds));
+            guard.tick(at(seconds));
             assertThat(guard.refuses(at(seconds))).isFalse();
             assertThat(guard.refuses(at(seconds + 1))).isFalse();
         }
@@ -32,18 +32,18 @@ class PauseGuardTest {
 
     @Test
     void refuses_noBeatForLong_yesBeforeTheNextBeat() {
-        guard.beat(at(0));
+        guard.tick(at(0));
         assertThat(guard.refuses(at(3))).isTrue();
     }
 
     @Test
     void refuses_afterAPause_forAMoment() {
-        guard.beat(at(0));
-        guard.beat(at(9));
+        guard.tick(at(0));
+        guard.tick(at(9));
         assertThat(guard.refuses(at(9))).isTrue();
-        guard.beat(at(10) - 1);
+        guard.tick(at(10) - 1);
         assertThat(guard.refuses(at(10) - 1)).isTrue();
-        guard.beat(at(10));
+        guard.tick(at(10));
         assertThat(guard.refuses(at(10))).isFalse();
         assertThat(pauses()).isEqualTo(1);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
-import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.RaftGroupLog.LeaderStatus;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
@@ -44,7 +44,7 @@ class SegmentBatcherProperties {
         }
     }
 
-    private static final class Run implements CommandAttempt.Answers {
+    private static final class Run implements CommandAttempt.Callback {
         private final Random random;
         private final FakeLog log = new FakeLog();
         private final Queue<Runnable> proposer = new ArrayDeque<>();
@@ -64,7 +64,7 @@ class SegmentBatcherProperties {
                     log,
                     proposer::add,
                     new BatchScheduler(
-                            (task, nanos) -> proposer.add(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
+                            (task, nanos) -> proposer.add(task), System::nanoTime, limits.maxLinger(), () -> 1, 1),
                     replies::add,
                     () -> OptionalLong.of(random.nextInt(1_000)),
                     limits,
@@ -95,7 +95,7 @@ class SegmentBatcherProperties {
                 case 5 -> answer();
                 case 6 -> change();
                 case 7 -> withdraw();
-                default -> batcher.expire(System.nanoTime() + (random.nextInt(8) == 0 ? later() : 0));
+                default -> batcher.failTimedOutBatches(System.nanoTime() + (random.nextInt(8) == 0 ? later() : 0));
             }
             for (; known < log.proposals().size(); known++) {
                 open.add(known);
@@ -133,8 +133,8 @@ class SegmentBatcherProperties {
         }
 
         private void change() {
-            Standing[] all = Standing.values();
-            log.standing(random.nextBoolean() ? Standing.READY : all[random.nextInt(all.length)]);
+            LeaderStatus[] all = LeaderStatus.values();
+            log.standing(random.nextBoolean() ? LeaderStatus.READY : all[random.nextInt(all.length)]);
             batcher.wake();
         }
 
@@ -148,16 +148,16 @@ class SegmentBatcherProperties {
         }
 
         private void check() {
-            assertThat(batcher.inFlight()).isBetween(0, LIMITS.inFlightMax());
-            assertThat(batcher.queued()).isBetween(0, LIMITS.queueMax());
-            assertThat(open.size()).as("batches without an answer").isLessThanOrEqualTo(LIMITS.unansweredMax());
+            assertThat(batcher.inFlight()).isBetween(0, LIMITS.maxInFlight());
+            assertThat(batcher.queued()).isBetween(0, LIMITS.maxQueueLength());
+            assertThat(open.size()).as("batches without an answer").isLessThanOrEqualTo(LIMITS.maxOutstanding());
             for (FakeLog.Proposal proposal : log.proposals()) {
-                assertThat(proposal.ids().size()).isBetween(1, LIMITS.batchCommandsMax());
+                assertThat(proposal.ids().size()).isBetween(1, LIMITS.maxBatchCommands());
             }
         }
 
         private void finish() {
-            log.standing(Standing.READY);
+            log.standing(LeaderStatus.READY);
             batcher.wake();
             while (batcher.queued() > 0 || batcher.inFlight() > 0 || !replies.isEmpty() || !proposer.isEmpty()) {
                 run(proposer);
@@ -187,7 +187,7 @@ class SegmentBatcherProperties {
         }
 
         @Override
-        public void decided(CommandAttempt attempt, CommandResult decided) {
+        public void applied(CommandAttempt attempt, CommandResult decided) {
             end(attempt, "decided");
         }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
-import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.RaftGroupLog.LeaderStatus;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.batch.SegmentBatcher.Limits;
@@ -212,7 +212,7 @@ class SegmentBatcherTest {
         for (int i = 1; i <= 4; i++) {
             batcher.offer(attempt(i));
             proposer.run();
-            batcher.expire(later());
+            batcher.failTimedOutBatches(later());
             replies.run();
         }
         assertThat(answers.refused).containsExactly("1 UNKNOWN", "2 UNKNOWN", "3 UNKNOWN", "4 UNKNOWN");
@@ -232,7 +232,7 @@ class SegmentBatcherTest {
 
     @Test
     void offer_notLeader_isRefusedWithHint() {
-        log.standing(Standing.NOT_LEADER);
+        log.standing(LeaderStatus.NOT_LEADER);
         SegmentBatcher batcher = batcher(SMALL);
 
         batcher.offer(attempt(1));
@@ -249,7 +249,7 @@ class SegmentBatcherTest {
         batcher.offer(attempt(4));
         proposer.run();
 
-        log.standing(Standing.NOT_LEADER);
+        log.standing(LeaderStatus.NOT_LEADER);
         batcher.wake();
         proposer.run();
         log.refuse(0, SubmitFailure.UNKNOWN);
@@ -304,10 +304,10 @@ class SegmentBatcherTest {
         batcher.offer(attempt(1));
         proposer.run();
 
-        batcher.expire(System.nanoTime());
+        batcher.failTimedOutBatches(System.nanoTime());
         replies.run();
         assertThat(answers.refused).isEmpty();
-        batcher.expire(later());
+        batcher.failTimedOutBatches(later());
         log.apply(0);
         replies.run();
 
@@ -355,7 +355,7 @@ class SegmentBatcherTest {
                 log,
                 proposer,
                 new BatchScheduler(
-                        (task, nanos) -> proposer.execute(task), System::nanoTime, limits.gatherMax(), () -> 1, 1),
+                        (task, nanos) -> proposer.execute(task), System::nanoTime, limits.maxLinger(), () -> 1, 1),
                 replies,
                 () -> now,
                 limits,
@@ -408,7 +408,7 @@ class SegmentBatcherTest {
         }
     }
 
-    private static final class Answers implements CommandAttempt.Answers {
+    private static final class Answers implements CommandAttempt.Callback {
         private final List<String> decided = new ArrayList<>();
         private final List<String> refused = new ArrayList<>();
         private String hint = "";
@@ -420,12 +420,12 @@ class SegmentBatcherTest {
         }
 
         @Override
-        public boolean isCaller() {
+        public boolean hasCaller() {
             return isCaller;
         }
 
         @Override
-        public void decided(CommandAttempt attempt, CommandResult answer) {
+        public void applied(CommandAttempt attempt, CommandResult answer) {
             decided.add(attempt.envelope().commandId() + " -> " + ((Outcome.Rejected) answer.outcome()).detail() + "@"
                     + answer.token().seq());
         }

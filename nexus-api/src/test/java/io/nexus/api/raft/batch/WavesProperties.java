@@ -88,7 +88,7 @@ class WavesProperties {
 
     private record Event(long at, long order, Runnable what) {}
 
-    private final class Simulation implements CommandAttempt.Answers {
+    private final class Simulation implements CommandAttempt.Callback {
         private final Random random = new Random(seed);
         private final PriorityQueue<Event> events =
                 new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
@@ -105,7 +105,7 @@ class WavesProperties {
         Simulation(int segments) {
             SegmentBatcher.Limits limits = SegmentBatcher.Limits.DEFAULT;
             BatchScheduler waves =
-                    new BatchScheduler((task, nanos) -> after(nanos, task), () -> now, limits.gatherMax(), () -> 1, 1);
+                    new BatchScheduler((task, nanos) -> after(nanos, task), () -> now, limits.maxLinger(), () -> 1, 1);
             for (int segment = 1; segment <= segments; segment++) {
                 this.segments.add(new Segment(segment, waves));
             }
@@ -192,7 +192,7 @@ class WavesProperties {
         }
 
         @Override
-        public void decided(CommandAttempt attempt, CommandResult decided) {
+        public void applied(CommandAttempt attempt, CommandResult decided) {
             answered++;
             waitedNanos += now - began.remove(attempt.envelope().commandId());
             if (began.size() < keepUnderWay) {

@@ -25,16 +25,16 @@ class WavesTest {
         assertThat(send(b)).isZero();
         assertThat(send(c)).isZero();
 
-        waves.answered(first, 1);
+        waves.batchCompleted(first, 1);
         assertThat(woken).as("whoever was answered may come back").isEmpty();
         timer.get(0).run();
 
         assertThat(woken).containsExactly("b");
-        long second = waves.admits(b);
+        long second = waves.tryAdmit(b);
         assertThat(second).isPositive();
-        assertThat(waves.admits(c)).isZero();
-        waves.taken();
-        waves.answered(second, 1);
+        assertThat(waves.tryAdmit(c)).isZero();
+        waves.commandDequeued();
+        waves.batchCompleted(second, 1);
         assertThat(woken).as("nobody called meanwhile").containsExactly("b", "c");
     }
 
@@ -42,7 +42,7 @@ class WavesTest {
     void callersAreBack_nextWaveLeavesWithoutTheTimer() {
         long first = send(a);
         assertThat(send(b)).isZero();
-        waves.answered(first, 1);
+        waves.batchCompleted(first, 1);
 
         assertThat(send(a)).isZero();
 
@@ -58,21 +58,21 @@ class WavesTest {
         assertThat(send(b)).isZero();
         assertThat(send(c)).isZero();
 
-        waves.answered(first, 1);
+        waves.batchCompleted(first, 1);
 
         assertThat(woken).containsExactly("b", "c");
-        assertThat(waves.admits(b)).isEqualTo(waves.admits(c)).isPositive();
+        assertThat(waves.tryAdmit(b)).isEqualTo(waves.tryAdmit(c)).isPositive();
         assertThat(timer).isEmpty();
     }
 
     @Test
     void singleCaller_neverWaits() {
         for (int i = 0; i < 5; i++) {
-            waves.arrived();
-            long wave = waves.admits(a);
+            waves.commandQueued();
+            long wave = waves.tryAdmit(a);
             assertThat(wave).isPositive();
-            waves.taken();
-            waves.answered(wave, 1);
+            waves.commandDequeued();
+            waves.batchCompleted(wave, 1);
         }
     }
 
@@ -80,11 +80,11 @@ class WavesTest {
     void nothingWasSentAfterAll_nextWaveLeavesAtOnce() {
         long first = send(a);
         assertThat(send(b)).isZero();
-        waves.answered(first, 0);
+        waves.batchCompleted(first, 0);
 
         assertThat(woken).containsExactly("b");
-        waves.forgo(b);
-        assertThat(waves.admits(c)).isPositive();
+        waves.releaseAdmission(b);
+        assertThat(waves.tryAdmit(c)).isPositive();
     }
 
     @Test
@@ -92,23 +92,23 @@ class WavesTest {
         long stuck = send(a);
         assertThat(send(b)).isZero();
 
-        waves.look(System.nanoTime());
+        waves.abandonSlowRound(System.nanoTime());
         assertThat(woken).isEmpty();
-        waves.look(System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
+        waves.abandonSlowRound(System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
         assertThat(woken).containsExactly("b");
 
-        long second = waves.admits(b);
+        long second = waves.tryAdmit(b);
         assertThat(second).isPositive();
-        waves.answered(stuck, 1);
-        assertThat(waves.admits(c)).as("the second wave is still under way").isZero();
+        waves.batchCompleted(stuck, 1);
+        assertThat(waves.tryAdmit(c)).as("the second wave is still under way").isZero();
     }
 
     /** A command arrives, and is taken if it may leave. */
     private long send(Runnable segment) {
-        waves.arrived();
-        long wave = waves.admits(segment);
+        waves.commandQueued();
+        long wave = waves.tryAdmit(segment);
         if (wave > 0) {
-            waves.taken();
+            waves.commandDequeued();
         }
         return wave;
     }

@@ -37,7 +37,7 @@ class HeirsProperties {
         Set<String> heirs = new TreeSet<>();
         for (int member = 0; member < left.size(); member++) {
             Collections.shuffle(left, random); // each has heard of them in another order
-            heirs.add(CandidateSelector.heir(left, claims, seats).orElseThrow());
+            heirs.add(CandidateSelector.select(left, claims, seats).orElseThrow());
         }
 
         assertThat(heirs).as("%s: all mean the same", run).hasSize(1);

@@ -32,13 +32,13 @@ class HeirsTest {
     @Test
     void someMemberSaysNothing_nobodyStands() {
         Map<String, Claim> one = Map.of("b", new Claim(3, 10, true));
-        assertThat(CandidateSelector.heir(Set.of("b", "c"), one, SEATS)).isEmpty();
-        assertThat(CandidateSelector.heir(Set.of("b"), one, SEATS))
+        assertThat(CandidateSelector.select(Set.of("b", "c"), one, SEATS)).isEmpty();
+        assertThat(CandidateSelector.select(Set.of("b"), one, SEATS))
                 .as("one of two has no majority")
                 .isEmpty();
     }
 
     private static Optional<String> heir(Claim b, Claim c) {
-        return CandidateSelector.heir(Set.of("b", "c"), Map.of("b", b, "c", c), SEATS);
+        return CandidateSelector.select(Set.of("b", "c"), Map.of("b", b, "c", c), SEATS);
     }
 }

@@ -66,7 +66,7 @@ class SuccessionIntegrationTest {
             long term = owner.groups().group(0).term();
 
             cluster.others(owner)
-                    .forEach(node -> ((FastFailover) node.consensus().succession()).ended(owner.id()));
+                    .forEach(node -> ((FastFailover) node.consensus().failoverEndpoint()).connectionClosed(owner.id()));
 
             await("the others to find it alive")
                     .atMost(LONG)
@@ -90,7 +90,7 @@ class SuccessionIntegrationTest {
             // Whoever holds these locks keeps them from answering.
             synchronized (owner.groups().hosted(0).division()) {
                 synchronized (third.groups().hosted(0).division()) {
-                    assertThat(group.stand(owner.id())).isTrue();
+                    assertThat(group.startElection(owner.id())).isTrue();
                     await("the heir to give up").atMost(LONG).until(info::isFollower);
                     assertThat(info.getCurrentTerm()).isEqualTo(term + 1);
                 }
@@ -129,7 +129,7 @@ class SuccessionIntegrationTest {
 
     private static long count(TestNode node, String result) {
         return node.meters()
-                .counter(ConsensusMetrics.SUCCESSIONS, "result", result)
+                .counter(ConsensusMetrics.FAILOVERS, "result", result)
                 .getCount();
     }
 }

@@ -43,7 +43,7 @@ class RatisGroupsIntegrationTest {
         try (TestCluster cluster = cluster(1).found()) {
             cluster.owner(0).decide(0, 1, 5);
             TestNode node = cluster.owner(0);
-            Path file = RaftMeta.in(new RaftGroupDirectory(directory.resolve(node.id()), cluster.id())
+            Path file = RaftMeta.pathIn(new RaftGroupDirectory(directory.resolve(node.id()), cluster.id())
                     .of(GroupIds.of(cluster.id(), 0, 1)));
             RaftMeta vote = RaftMeta.read(file);
             assertThat(vote).isNotNull();
@@ -112,7 +112,7 @@ class RatisGroupsIntegrationTest {
             cluster.node("a").groups().createGroup(0, cluster.members(0)).get(30, TimeUnit.SECONDS);
             Path group = cluster.node("a").groups().directory(0);
             cluster.node("a").kill();
-            Files.delete(RaftMeta.in(group).resolveSibling("raft-meta.conf"));
+            Files.delete(RaftMeta.pathIn(group).resolveSibling("raft-meta.conf"));
             cluster.node("a").start();
             assertThat(cluster.node("a").groups().group(0).members()).isEmpty();
 
@@ -229,7 +229,7 @@ class RatisGroupsIntegrationTest {
                 new SnapshotScheduler.Limits(Duration.ofMillis(100), 40, 1 << 30, Duration.ofDays(1));
         RaftTuning base = TestCluster.calm();
         RaftTuning tuning = new RaftTuning(
-                base.batching(), base.forwarding(), base.routing(), base.housekeeping(), eager, base.leadership());
+                base.batching(), base.forwarding(), base.routing(), base.expiry(), eager, base.leadership());
         try (TestCluster cluster = new TestCluster(directory, tuning, ABC, List.of(ABC, ABC))) {
             cluster.overrides().putAll(purgeEarly());
             cluster.found();

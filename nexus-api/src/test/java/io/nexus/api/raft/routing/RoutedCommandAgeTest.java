@@ -27,10 +27,10 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
 
     private CommandAttempt secondAttempt(Command command, SubmitFailure failure, int level) {
         RoutedCommand routed = routed(command);
-        CommandAttempt first = routed.attempt("a", true, () -> level);
+        CommandAttempt first = routed.nextAttempt("a", true, () -> level);
         assertThat(first.envelope().command()).isSameAs(command);
         first.refused(SubmitRefusal.of(failure));
-        return routed.attempt("a", true, () -> level);
+        return routed.nextAttempt("a", true, () -> level);
     }
 
     @Test
@@ -39,7 +39,7 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
 
         Retry sent = (Retry) CommandCodec.decode(ByteBuffer.wrap(retry.encoded()));
         assertThat(retry.envelope()).isEqualTo(new Envelope(7, new Retry(RELEASE, sent.ageMillis())));
-        assertThat(TimeUnit.NANOSECONDS.toMillis(retry.deadlineNanos() - retry.sinceNanos()))
+        assertThat(TimeUnit.NANOSECONDS.toMillis(retry.deadlineNanos() - retry.createdNanos()))
                 .isLessThanOrEqualTo(Math.min(2_000, sent.ageMillis()));
     }
 
@@ -57,13 +57,13 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
 
     @Test
     void ageOfTheCaller_growsByTheTimeInTheRouter() {
-        CommandAttempt first = routed(new Retry(RELEASE, 50_000)).attempt("a", true, () -> FeatureLevel.LEVEL_1);
+        CommandAttempt first = routed(new Retry(RELEASE, 50_000)).nextAttempt("a", true, () -> FeatureLevel.LEVEL_1);
 
         assertThat(((Retry) first.envelope().command()).ageMillis()).isGreaterThanOrEqualTo(52_000);
     }
 
     @Override
-    public void decided(RoutedCommand command, CommandResult decided) {}
+    public void applied(RoutedCommand command, CommandResult decided) {}
 
     @Override
     public void refused(RoutedCommand command, SubmitRefusal refusal) {}

@@ -7,7 +7,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.FakeLog;
-import io.nexus.api.raft.RaftGroupLog.Standing;
+import io.nexus.api.raft.RaftGroupLog.LeaderStatus;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.command.Command;
@@ -49,7 +49,7 @@ class RoutedCommandsTest {
         b.host(1, logB);
         logA.leader("a");
         logB.leader("a");
-        logB.standing(Standing.NOT_LEADER);
+        logB.standing(LeaderStatus.NOT_LEADER);
         a.knowOwner(1, "a");
         b.knowOwner(1, "a");
     }
@@ -106,15 +106,15 @@ class RoutedCommandsTest {
 
     @Test
     void submit_noOwnerForLong_firstCallerHearsSoon() throws Exception {
-        logA.standing(Standing.NOT_LEADER);
+        logA.standing(LeaderStatus.NOT_LEADER);
         logA.leader(null);
         logB.leader(null);
         a.knowOwner(1, null);
         b.knowOwner(1, null);
         c.knowOwner(1, null);
         long start = System.nanoTime();
-        c.router().look(1, start - TimeUnit.SECONDS.toNanos(5));
-        c.router().look(1, start);
+        c.router().detectOutages(1, start - TimeUnit.SECONDS.toNanos(5));
+        c.router().detectOutages(1, start);
 
         assertThat(problem(c.submit(1, LONG)).reason()).isEqualTo(Reason.NO_LEADER);
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
@@ -123,7 +123,7 @@ class RoutedCommandsTest {
     @Test
     void submit_firstOwnerAfterALongOutage_isWaitedFor() throws Exception {
         long now = System.nanoTime();
-        a.router().look(2, now - TimeUnit.SECONDS.toNanos(5));
+        a.router().detectOutages(2, now - TimeUnit.SECONDS.toNanos(5));
         a.knowOwner(2, "a");
         a.host(2, logA);
 
@@ -161,11 +161,11 @@ class RoutedCommandsTest {
 
     @Test
     void submit_ownerNotReadyYet_waitsForIt() throws Exception {
-        logA.standing(Standing.NOT_READY);
+        logA.standing(LeaderStatus.NOT_READY);
         CompletableFuture<CommandResult> answer = b.submit(1, LONG);
         await("some attempts").until(() -> b.counted(ConsensusMetrics.RETRIES) > 2);
 
-        logA.answering().standing(Standing.READY);
+        logA.answering().standing(LeaderStatus.READY);
 
         assertThat(answer(answer)).isEqualTo("1@1");
     }
@@ -187,7 +187,7 @@ class RoutedCommandsTest {
         CompletableFuture<CommandResult> answer = c.submit(1, LONG);
         await("proposal on the old owner").until(() -> logA.proposals().size() == 1);
 
-        logB.answering().standing(Standing.READY);
+        logB.answering().standing(LeaderStatus.READY);
         c.knowOwner(1, "b");
 
         assertThat(answer(answer)).isEqualTo("1@1");
@@ -201,7 +201,7 @@ class RoutedCommandsTest {
 
         a.stopServing();
         logB.answering().leader("b");
-        logB.standing(Standing.READY);
+        logB.standing(LeaderStatus.READY);
         b.knowOwner(1, "b");
         c.knowOwner(1, "b");
 
@@ -213,7 +213,7 @@ class RoutedCommandsTest {
 
     @Test
     void submit_noLeader_saysSoBeforeTheDeadline() throws Exception {
-        logA.standing(Standing.NOT_LEADER);
+        logA.standing(LeaderStatus.NOT_LEADER);
         logA.leader(null);
         logB.leader(null);
         a.knowOwner(1, null);
@@ -293,7 +293,7 @@ class RoutedCommandsTest {
 
     @Test
     void submit_longOutage_isAnsweredSoon() throws Exception {
-        logA.standing(Standing.NOT_LEADER);
+        logA.standing(LeaderStatus.NOT_LEADER);
         await("an outage longer than patience").atMost(LONG).until(() -> {
             CompletableFuture<CommandResult> answer = a.submit(1, LONG);
             try {
@@ -306,7 +306,7 @@ class RoutedCommandsTest {
             }
         });
 
-        logA.answering().standing(Standing.READY);
+        logA.answering().standing(LeaderStatus.READY);
         assertThat(answer(a.submit(2, LONG))).startsWith("2@");
     }
 

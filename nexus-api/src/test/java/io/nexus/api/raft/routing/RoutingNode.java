@@ -95,7 +95,7 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
                 () -> {
                     router.sweep(System.nanoTime());
                     links.check(System.nanoTime());
-                    batchers.expire(System.nanoTime());
+                    batchers.tick(System.nanoTime());
                 },
                 10,
                 10,
@@ -148,8 +148,8 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
 
     /** As if the process had stood still for a minute until now. */
     void standStill() {
-        pauses.beat(System.nanoTime() - TimeUnit.MINUTES.toNanos(1));
-        pauses.beat(System.nanoTime());
+        pauses.tick(System.nanoTime() - TimeUnit.MINUTES.toNanos(1));
+        pauses.tick(System.nanoTime());
     }
 
     void stopServing() throws InterruptedException {
@@ -176,7 +176,7 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
     }
 
     @Override
-    public @Nullable String owner(int segment) {
+    public @Nullable String leader(int segment) {
         String known = owners.get(segment);
         LeaderHints.Hint hint = hints.hint(segment);
         return known != null || hint == null ? known : hint.nodeId();

@@ -22,31 +22,32 @@ class VoteGuardTest {
 
     @Test
     void vote_isPutBack_inTheBlockThatWasThereBefore() throws IOException {
-        VoteGuard.prepare(group);
+        VoteGuard.allocateSpare(group);
         Path spare = group.resolve("spare-vote");
         assertThat(spare).hasSize(4096);
         Object block = Files.readAttributes(spare, "*").get("fileKey");
-        Files.createFile(RaftMeta.in(group));
-        assertThat(RaftMeta.read(RaftMeta.in(group))).isNull();
+        Files.createFile(RaftMeta.pathIn(group));
+        assertThat(RaftMeta.read(RaftMeta.pathIn(group))).isNull();
 
         RaftMeta vote = new RaftMeta(17, "0c1a9c1e-1111-2222-3333-444455556666");
-        VoteGuard.putBack(group, vote);
+        VoteGuard.replaceWithSpare(group, vote);
 
-        assertThat(RaftMeta.read(RaftMeta.in(group))).isEqualTo(vote);
-        assertThat(Files.readAttributes(RaftMeta.in(group), "*").get("fileKey")).isEqualTo(block);
-        assertThat(RaftMeta.in(group)).hasSize(4096);
+        assertThat(RaftMeta.read(RaftMeta.pathIn(group))).isEqualTo(vote);
+        assertThat(Files.readAttributes(RaftMeta.pathIn(group), "*").get("fileKey"))
+                .isEqualTo(block);
+        assertThat(RaftMeta.pathIn(group)).hasSize(4096);
         assertThat(spare).doesNotExist();
     }
 
     @Test
     void whatIsNoVote_isNotReadAsOne() throws IOException {
         for (String text : new String[] {"", "\0\0\0", "term=", "term=x\nvotedFor=a", "term=4", "\\uZZZZ"}) {
-            Files.writeString(RaftMeta.in(group), text);
-            assertThat(RaftMeta.read(RaftMeta.in(group))).as(text).isNull();
+            Files.writeString(RaftMeta.pathIn(group), text);
+            assertThat(RaftMeta.read(RaftMeta.pathIn(group))).as(text).isNull();
         }
-        Files.write(RaftMeta.in(group), new byte[] {(byte) 0xff, (byte) 0xc0});
-        assertThat(RaftMeta.read(RaftMeta.in(group))).isNull();
-        Files.writeString(RaftMeta.in(group), "#\n#Wed\nvotedFor=a\nterm=4\n");
-        assertThat(RaftMeta.read(RaftMeta.in(group))).isEqualTo(new RaftMeta(4, "a"));
+        Files.write(RaftMeta.pathIn(group), new byte[] {(byte) 0xff, (byte) 0xc0});
+        assertThat(RaftMeta.read(RaftMeta.pathIn(group))).isNull();
+        Files.writeString(RaftMeta.pathIn(group), "#\n#Wed\nvotedFor=a\nterm=4\n");
+        assertThat(RaftMeta.read(RaftMeta.pathIn(group))).isEqualTo(new RaftMeta(4, "a"));
     }
 }

@@ -34,7 +34,7 @@ final class ClaimSweepTest {
         }
 
         @Override
-        public String owner(int segment) {
+        public String leader(int segment) {
             return "n";
         }
     }

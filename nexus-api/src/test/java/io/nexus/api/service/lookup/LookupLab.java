@@ -128,7 +128,7 @@ public final class LookupLab {
         }
 
         @Override
-        public @Nullable String owner(int segment) {
+        public @Nullable String leader(int segment) {
             return believes.getOrDefault(segment, owners.get(segment));
         }
 

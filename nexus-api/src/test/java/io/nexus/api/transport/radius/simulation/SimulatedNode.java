@@ -95,7 +95,7 @@ final class SimulatedNode {
         }
 
         @Override
-        public String owner(int segment) {
+        public String leader(int segment) {
             return LocalCluster.NODE;
         }
     }

@@ -21,24 +21,24 @@ import org.jspecify.annotations.Nullable;
  * <p>Only connections that lasted at least a second are reported. That leaves two cases to the Ratis timeouts: a
  * flapping peer, and a peer with a rolled-back disk, which is detected within that second.
  */
-final class MemberConnections extends ServerTransportFilter implements ServerInterceptor {
-    private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(1);
+final class RaftConnectionMonitor extends ServerTransportFilter implements ServerInterceptor {
+    private static final long MIN_CONNECTION_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("nexus-member-connection");
 
-    private final Consumer<String> ended;
+    private final Consumer<String> onClosed;
 
     /**
      * Creates the filter.
      *
-     * @param ended receives the peer's node id on a Ratis thread; must not block
+     * @param onClosed receives the peer's node id on a Ratis thread; must not block
      */
-    MemberConnections(Consumer<String> ended) {
-        this.ended = ended;
+    RaftConnectionMonitor(Consumer<String> onClosed) {
+        this.onClosed = onClosed;
     }
 
     private static final class Connection {
-        private final long sinceNanos = System.nanoTime();
-        private volatile @Nullable String member;
+        private final long openedNanos = System.nanoTime();
+        private volatile @Nullable String peerId;
     }
 
     @Override
@@ -49,12 +49,12 @@ final class MemberConnections extends ServerTransportFilter implements ServerInt
     @Override
     public void transportTerminated(@Nullable Attributes attributes) {
         Connection connection = attributes == null ? null : attributes.get(CONNECTION);
-        if (connection == null || System.nanoTime() - connection.sinceNanos < SETTLED_NANOS) {
+        if (connection == null || System.nanoTime() - connection.openedNanos < MIN_CONNECTION_AGE_NANOS) {
             return;
         }
-        String member = connection.member;
-        if (member != null) {
-            ended.accept(member);
+        String peerId = connection.peerId;
+        if (peerId != null) {
+            onClosed.accept(peerId);
         }
     }
 
@@ -63,23 +63,23 @@ final class MemberConnections extends ServerTransportFilter implements ServerInt
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         ServerCall.Listener<Q> listener = next.startCall(call, headers);
         Connection connection = call.getAttributes().get(CONNECTION);
-        return connection == null || connection.member != null ? listener : new Introduction<>(listener, connection);
+        return connection == null || connection.peerId != null ? listener : new PeerIdListener<>(listener, connection);
     }
 
     /** Learns the node id of a connection's peer from its first Raft message. */
-    private static final class Introduction<Q> extends SimpleForwardingServerCallListener<Q> {
+    private static final class PeerIdListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final Connection connection;
 
-        Introduction(ServerCall.Listener<Q> next, Connection connection) {
+        PeerIdListener(ServerCall.Listener<Q> next, Connection connection) {
             super(next);
             this.connection = connection;
         }
 
         @Override
         public void onMessage(Q message) {
-            if (connection.member == null) {
-                RaftRpcRequestProto request = RecipientCheck.request(message);
-                connection.member = request == null
+            if (connection.peerId == null) {
+                RaftRpcRequestProto request = RecipientCheck.header(message);
+                connection.peerId = request == null
                         ? null
                         : RaftPeerId.valueOf(request.getRequestorId()).toString();
             }
