@@ -32,7 +32,7 @@ import io.nexus.api.replication.PeerProgress;
 import io.nexus.api.replication.records.RecordMetrics;
 import io.nexus.api.replication.records.RecordSync;
 import io.nexus.api.replication.records.RecordSyncEndpoint;
-import io.nexus.api.replication.repair.Scrubber;
+import io.nexus.api.replication.scrub.Scrubber;
 import io.nexus.api.replication.sink.FeedClient;
 import io.nexus.api.replication.sink.SegmentPuller;
 import io.nexus.api.replication.source.FeedEndpoint;

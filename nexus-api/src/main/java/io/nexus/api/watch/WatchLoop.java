@@ -1,6 +1,7 @@
 package io.nexus.api.watch;
 
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.watch.WatchEvent.Cause;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -55,14 +55,9 @@ final class WatchLoop {
     private final AtomicBoolean dispatching = new AtomicBoolean();
     private final AtomicBoolean waking = new AtomicBoolean();
     private final ScheduledThreadPoolExecutor serving =
-            new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "watch-serve"));
-    private final ThreadPoolExecutor bulk = new ThreadPoolExecutor(
-            BULK_THREADS,
-            BULK_THREADS,
-            30,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(BULK_WAITING_MAX),
-            task -> new Thread(task, "watch-bulk"));
+            Threads.named("watch-serve").scheduler();
+    private final ThreadPoolExecutor bulk =
+            Threads.named("watch-bulk").fixedPool(BULK_THREADS, new LinkedBlockingQueue<>(BULK_WAITING_MAX));
 
     private volatile long lag;
     /** Without watchers the writers need not wake anybody. */
@@ -158,18 +153,8 @@ final class WatchLoop {
     void close() {
         serving.shutdown();
         bulk.shutdownNow();
-        awaitEnd(serving);
-        awaitEnd(bulk);
-    }
-
-    private static void awaitEnd(ExecutorService executor) {
-        try {
-            if (!executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.atError().log("watching does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.awaitTermination(serving, CLOSE_SECONDS, "watch-serve");
+        Threads.awaitTermination(bulk, CLOSE_SECONDS, "watch-bulk");
     }
 
     /** However often it is asked for before it runs, it runs once. */

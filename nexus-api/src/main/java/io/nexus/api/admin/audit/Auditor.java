@@ -1,6 +1,6 @@
 package io.nexus.api.admin.audit;
 
-import io.nexus.api.replication.repair.Scrubber;
+import io.nexus.api.replication.scrub.Scrubber;
 import io.nexus.statemachine.audit.AllocatorAudit;
 import io.nexus.statemachine.audit.AuditResult;
 import io.nexus.statemachine.audit.SegmentAudit;

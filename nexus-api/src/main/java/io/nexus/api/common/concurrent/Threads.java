@@ -9,12 +9,15 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates every thread and executor of the server, so that each thread has a name and each pool has a maximum size.
  * The component that asks for an executor shuts it down in its {@code close} method. Thread-safe.
  */
 public final class Threads implements ThreadFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
     private static final long IDLE_TIMEOUT_SECONDS = 30;
 
     private final String name;
@@ -76,5 +79,16 @@ public final class Threads implements ThreadFactory {
     /** A scheduler with a fixed number of threads. */
     public ScheduledThreadPoolExecutor scheduler(int threads) {
         return new ScheduledThreadPoolExecutor(threads, this);
+    }
+
+    /** Waits for an executor that has been shut down, and logs an error with the given name if the timeout passes. */
+    public static void awaitTermination(ExecutorService executor, long timeoutSeconds, String name) {
+        try {
+            if (!executor.awaitTermination(timeoutSeconds, TimeUnit.SECONDS)) {
+                LOG.atError().addKeyValue("executor", name).log("Executor did not stop within its timeout");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -1,15 +1,11 @@
 package io.nexus.api.replication.records;
 
+import io.nexus.api.common.concurrent.WaiterRegistry;
 import io.nexus.crdt.records.Hlc;
 import io.nexus.crdt.records.RecordBatch;
 import io.nexus.crdt.records.Revision;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AwaitedWrites implements RecordListener {
     private final Records records;
-    private final Map<String, List<Waiting>> waiting = new ConcurrentHashMap<>();
+    private final WaiterRegistry<String, Write, Boolean> waiters = new WaiterRegistry<>(Integer.MAX_VALUE, false);
 
     public AwaitedWrites(Records records) {
         this.records = records;
@@ -40,21 +36,14 @@ public final class AwaitedWrites implements RecordListener {
         }
     }
 
-    private record Waiting(Write write, CompletableFuture<Boolean> here) {}
-
     /** Completes with true once the write is here, with false when the time is over. Reads the disk on the calling thread. */
     public CompletableFuture<Boolean> await(Write write, long nanos) {
         if (isHere(write)) {
             return CompletableFuture.completedFuture(true);
         }
-        Waiting one = new Waiting(write, new CompletableFuture<>());
-        waiting.merge(write.key, List.of(one), AwaitedWrites::joined);
-        CompletableFuture<Boolean> here = one.here
-                .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS)
-                .whenComplete(
-                        (done, failure) -> waiting.computeIfPresent(write.key, (key, line) -> without(line, one)));
+        CompletableFuture<Boolean> here = waiters.register(write.key, write, nanos);
         if (isHere(write)) { // it may have come in between
-            one.here.complete(true);
+            waiters.complete(write.key, awaited -> awaited.equals(write) ? Boolean.TRUE : null);
         }
         return here;
     }
@@ -70,27 +59,13 @@ public final class AwaitedWrites implements RecordListener {
         return revision == null ? staleness >= 0 && Hlc.millis(write.hlc) < asOfMillis : write.isIn(revision);
     }
 
-    private static List<Waiting> joined(List<Waiting> line, List<Waiting> more) {
-        List<Waiting> all = new ArrayList<>(line);
-        all.addAll(more);
-        return all;
-    }
-
-    private static @Nullable List<Waiting> without(List<Waiting> line, Waiting one) {
-        List<Waiting> rest = line.stream().filter(other -> other != one).toList();
-        return rest.isEmpty() ? null : rest;
-    }
-
     @Override
     public void changed(RecordBatch batch) {
-        if (waiting.isEmpty()) {
+        if (waiters.isEmpty()) {
             return;
         }
         for (RecordBatch.Change change : batch.changes()) {
-            waiting.getOrDefault(change.key(), List.of()).stream()
-                    .filter(one -> one.write.isIn(change.after()))
-                    .toList()
-                    .forEach(one -> one.here.complete(true));
+            waiters.complete(change.key(), write -> write.isIn(change.after()) ? Boolean.TRUE : null);
         }
     }
 }

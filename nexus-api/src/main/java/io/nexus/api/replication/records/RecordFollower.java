@@ -1,8 +1,7 @@
 package io.nexus.api.replication.records;
 
 import io.grpc.Channel;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientResponseObserver;
+import io.nexus.api.peer.InboundStream;
 import io.nexus.api.peer.v1.RecordFollow;
 import io.nexus.api.peer.v1.RecordFrame;
 import io.nexus.api.peer.v1.RecordSyncServiceGrpc;
@@ -22,11 +21,9 @@ final class RecordFollower {
     private static final long QUESTION_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
 
     private final String peer;
-    private final RecordThread thread;
+
     private final Events events;
-    private volatile @Nullable ClientCallStreamObserver<RecordFollow> call;
-    private volatile long heardNanos = System.nanoTime();
-    private boolean over;
+    private final InboundStream<RecordFollow, RecordFrame> call;
     private @Nullable Origin origin;
     private @Nullable Statement said;
     private long askedNanos;
@@ -42,8 +39,8 @@ final class RecordFollower {
 
     RecordFollower(String peer, RecordThread thread, Events events) {
         this.peer = peer;
-        this.thread = thread;
         this.events = events;
+        this.call = new InboundStream<>(IN_FLIGHT, 1, thread::offer, this::take, cause -> events.ended(this, cause));
     }
 
     String peer() {
@@ -52,17 +49,13 @@ final class RecordFollower {
 
     /** When the peer last said anything, of {@link System#nanoTime}. */
     long heardNanos() {
-        return heardNanos;
-    }
-
-    boolean over() {
-        return over;
+        return call.lastReceivedNanos();
     }
 
     /** Whose writes come in here; null before the first frame and after the end. */
     @Nullable
     Origin origin() {
-        return over ? null : origin;
+        return call.isClosed() ? null : origin;
     }
 
     /** What the peer has, by its last word; null if that is not to be trusted. */
@@ -83,71 +76,27 @@ final class RecordFollower {
     void open(Channel channel, RecordFollow request) {
         asked = true;
         askedNanos = System.nanoTime();
-        RecordSyncServiceGrpc.newStub(channel).follow(new Frames()).onNext(request);
+        RecordSyncServiceGrpc.newStub(channel).follow(call).onNext(request);
     }
 
     /** Asks what the peer has, unless it was asked a moment ago. */
     void ask() {
         long now = System.nanoTime();
-        ClientCallStreamObserver<RecordFollow> started = call;
-        if (!over && !asked && started != null && now - askedNanos >= QUESTION_NANOS) {
+        if (!call.isClosed() && !asked && now - askedNanos >= QUESTION_NANOS) {
             asked = true;
             askedNanos = now;
-            started.onNext(RecordFollow.getDefaultInstance());
+            call.send(RecordFollow.getDefaultInstance());
         }
     }
 
     void close(String why) {
-        over = true;
-        ClientCallStreamObserver<RecordFollow> started = call;
-        if (started != null) {
-            started.cancel(why, null);
-        }
+        call.cancel(why);
     }
 
     private void take(RecordFrame frame) {
-        if (over) {
-            return;
-        }
+
         origin = RevisionCodec.decodeOrigin(frame.getOrigin().toByteArray());
         asked &= !frame.getAnswers();
         events.frame(this, frame);
-        ClientCallStreamObserver<RecordFollow> started = call;
-        if (started != null && !over) {
-            started.request(1);
-        }
-    }
-
-    private final class Frames implements ClientResponseObserver<RecordFollow, RecordFrame> {
-        @Override
-        public void beforeStart(ClientCallStreamObserver<RecordFollow> out) {
-            out.disableAutoRequestWithInitial(IN_FLIGHT);
-            call = out;
-        }
-
-        @Override
-        public void onNext(RecordFrame frame) {
-            heardNanos = System.nanoTime();
-            thread.offer(() -> take(frame));
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            end(cause);
-        }
-
-        @Override
-        public void onCompleted() {
-            end(null);
-        }
-
-        private void end(@Nullable Throwable cause) {
-            thread.offer(() -> {
-                if (!over) {
-                    over = true;
-                    events.ended(RecordFollower.this, cause);
-                }
-            });
-        }
     }
 }

@@ -1,8 +1,7 @@
 package io.nexus.api.replication.records;
 
 import io.grpc.Channel;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientResponseObserver;
+import io.nexus.api.peer.InboundStream;
 import io.nexus.api.peer.v1.RecordCatchUp;
 import io.nexus.api.peer.v1.RecordChunk;
 import io.nexus.api.peer.v1.RecordSyncServiceGrpc;
@@ -25,8 +24,7 @@ final class RecordPull {
     private final Records records;
     private final RecordMetrics metrics;
     private final Consumer<RecordPull> end;
-    private volatile @Nullable ClientCallStreamObserver<RecordCatchUp> call;
-    private volatile long heardNanos = System.nanoTime();
+    private final InboundStream<RecordCatchUp, RecordChunk> call;
     private @Nullable CatchUp catchUp;
     private CatchUp.@Nullable Kind kind;
     private boolean over;
@@ -38,6 +36,7 @@ final class RecordPull {
         this.records = records;
         this.metrics = metrics;
         this.end = end;
+        this.call = new InboundStream<>(IN_FLIGHT, 1, records.thread()::offer, this::take, this::onEndedEarly);
     }
 
     String peer() {
@@ -45,7 +44,7 @@ final class RecordPull {
     }
 
     long heardNanos() {
-        return heardNanos;
+        return call.lastReceivedNanos();
     }
 
     /** After the end: true if all of it is here. */
@@ -59,7 +58,7 @@ final class RecordPull {
     }
 
     void open(Channel channel, RecordCatchUp request) {
-        RecordSyncServiceGrpc.newStub(channel).catchUp(request, new Chunks());
+        RecordSyncServiceGrpc.newStub(channel).catchUp(request, call);
     }
 
     /** What came so far stays; it counts when a later transfer is complete. */
@@ -69,17 +68,15 @@ final class RecordPull {
         }
         over = true;
         LOG.atInfo().addKeyValue("peer", peer).addKeyValue("why", why).log("transfer of records given up");
-        ClientCallStreamObserver<RecordCatchUp> started = call;
-        if (started != null) {
-            started.cancel(why, null);
-        }
+        call.cancel(why);
         end.accept(this);
     }
 
+    private void onEndedEarly(@Nullable Throwable cause) {
+        giveUp(cause == null ? "the transfer ended before its last chunk" : String.valueOf(cause.getMessage()));
+    }
+
     private void take(RecordChunk chunk) {
-        if (over) {
-            return;
-        }
         try {
             if (!apply(chunk)) {
                 metrics.future(peer);
@@ -90,13 +87,12 @@ final class RecordPull {
             giveUp(String.valueOf(e.getMessage()));
             return;
         }
-        ClientCallStreamObserver<RecordCatchUp> started = call;
+
         if (chunk.getLast()) {
             over = true;
             complete = true;
+            call.detach();
             end.accept(this);
-        } else if (started != null) {
-            started.request(1);
         }
     }
 
@@ -118,29 +114,5 @@ final class RecordPull {
             records.publish(running.finish(records.now()));
         }
         return true;
-    }
-
-    private final class Chunks implements ClientResponseObserver<RecordCatchUp, RecordChunk> {
-        @Override
-        public void beforeStart(ClientCallStreamObserver<RecordCatchUp> out) {
-            out.disableAutoRequestWithInitial(IN_FLIGHT);
-            call = out;
-        }
-
-        @Override
-        public void onNext(RecordChunk chunk) {
-            heardNanos = System.nanoTime();
-            records.thread().offer(() -> take(chunk));
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            records.thread().offer(() -> giveUp(String.valueOf(cause.getMessage())));
-        }
-
-        @Override
-        public void onCompleted() {
-            records.thread().offer(() -> giveUp("it ended too early"));
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.nexus.api.replication.records;
 
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.replication.ReadRateLimiter;
 import io.nexus.crdt.CorruptBytes;
 import io.nexus.crdt.records.RecordSnapshot;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -32,7 +32,8 @@ public final class RecordScrubber implements AutoCloseable {
     private final RecordMetrics metrics;
     private final Duration interval;
     private final Consumer<Throwable> failure;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(RecordScrubber::thread);
+    private final ScheduledExecutorService thread =
+            Threads.daemons("record-scrub").scheduler();
     private volatile boolean damaged;
 
     /**
@@ -143,12 +144,6 @@ public final class RecordScrubber implements AutoCloseable {
         } catch (CorruptBytes e) {
             return false;
         }
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "record-scrub");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private void note(boolean intact) {

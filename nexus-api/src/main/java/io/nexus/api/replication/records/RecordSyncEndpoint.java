@@ -5,6 +5,7 @@ import static io.nexus.api.peer.FlowControlledStream.status;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.peer.FlowControlledStream;
 import io.nexus.api.peer.v1.RecordCatchUp;
 import io.nexus.api.peer.v1.RecordChunk;
@@ -15,12 +16,9 @@ import io.nexus.crdt.CorruptBytes;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,9 +36,8 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
     private final RecordSettings settings;
     private final Set<RecordTailSender> sessions = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService serving =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "records-serve"));
-    private final ExecutorService bulk = new ThreadPoolExecutor(
-            0, BULK_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> new Thread(task, "records-bulk"));
+            Threads.named("records-serve").scheduler();
+    private final ExecutorService bulk = Threads.named("records-bulk").onDemandPool(BULK_THREADS);
 
     public RecordSyncEndpoint(Records records, RecordSettings settings) {
         this.records = records;
@@ -164,20 +161,10 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
             return;
         }
         serving.execute(
-                () -> sessions.forEach(session -> session.end(status(Status.UNAVAILABLE, "the node is stopping"))));
+                () -> sessions.forEach(session -> session.fail(status(Status.UNAVAILABLE, "the node is stopping"))));
         serving.shutdown();
         bulk.shutdownNow(); // they hold snapshots of a store that is about to be closed
-        awaitEnd(serving);
-        awaitEnd(bulk);
-    }
-
-    private static void awaitEnd(ExecutorService executor) {
-        try {
-            if (!executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.atError().log("serving records does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.awaitTermination(serving, CLOSE_SECONDS, "records-serve");
+        Threads.awaitTermination(bulk, CLOSE_SECONDS, "records-bulk");
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.api.replication.records;
 
+import io.nexus.api.common.concurrent.Threads;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -18,8 +18,7 @@ final class RecordThread implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(RecordThread.class);
     private static final long END_SECONDS = 10;
 
-    private final ScheduledExecutorService executor =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "records"));
+    private final ScheduledExecutorService executor = Threads.named("records").scheduler();
     private final Consumer<Throwable> failure;
     private boolean failed;
     private boolean ended;

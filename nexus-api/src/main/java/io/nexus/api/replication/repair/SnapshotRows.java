@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A snapshot of the store as a repair reads it, at its pace. Belongs to the thread of the repair. */
 public record SnapshotRows(StoreSnapshot snapshot, IntConsumer pace) implements SortedRows {
+    /** The read rate of a repair on either side. Repairs share the disk with client requests. */
+    public static final long BYTES_PER_SECOND = 64L << 20;
+
     @Override
     public void scan(KeyRange range, Visitor visitor) {
         snapshot.scanRange(range.from(), range.to(), (key, value) -> {

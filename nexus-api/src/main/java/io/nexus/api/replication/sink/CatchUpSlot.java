@@ -1,6 +1,8 @@
 package io.nexus.api.replication.sink;
 
 import io.grpc.Channel;
+import io.nexus.api.peer.InboundStream;
+import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.peer.v1.CatchUpRequest;
 import io.nexus.crdt.Effect;
 import io.nexus.crdt.Position;
@@ -17,16 +19,28 @@ import org.slf4j.LoggerFactory;
 /** The catch-up that a followed stream has under way, or is waiting to start; at most one. Writer thread only. */
 final class CatchUpSlot {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpSlot.class);
-    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(SnapshotReceiver.IDLE_TIMEOUT_SECONDS);
 
     private final int stream;
     private final SegmentStore store;
     private final FollowContext node;
-    private final SegmentFetch.Events events;
-    private @Nullable SegmentFetch fetch;
+    private final Events events;
+    private @Nullable Transfer fetch;
     private Effect.@Nullable StartCatchUp waiting;
 
-    CatchUpSlot(int stream, SegmentStore store, FollowContext node, SegmentFetch.Events events) {
+    /** Called on the writer thread until the transfer is finished or abandoned. */
+    interface Events {
+        void chunk(long session, CatchUpChunk chunk);
+
+        /** The call has ended. {@code cause} is null if the peer completed it normally. */
+        void ended(long session, @Nullable Throwable cause);
+    }
+
+    /** A running transfer and the store generation that it fills. */
+    private record Transfer(
+            long session, SegmentStore.Install install, InboundStream<CatchUpRequest, CatchUpChunk> call) {}
+
+    CatchUpSlot(int stream, SegmentStore store, FollowContext node, Events events) {
         this.stream = stream;
         this.store = store;
         this.node = node;
@@ -44,19 +58,22 @@ final class CatchUpSlot {
             return true;
         }
         waiting = null;
-        SegmentFetch started = new SegmentFetch(start.session(), store.install(), node.writer(), events);
-        fetch = started;
+        long session = start.session();
+        SegmentStore.Install install = store.install();
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", start.peer())
                 .log("catch-up started");
-        started.start(
+        CatchUpRequest request = SnapshotReceiver.request(
+                        node.clusterId().get(), node.peers().selfId(), stream)
+                .build();
+        InboundStream<CatchUpRequest, CatchUpChunk> call = SnapshotReceiver.start(
                 channel,
-                CatchUpRequest.newBuilder()
-                        .setClusterId(node.clusterId().get())
-                        .setFrom(node.peers().selfId())
-                        .setStream(stream)
-                        .build());
+                request,
+                node.writer(),
+                chunk -> events.chunk(session, chunk),
+                cause -> events.ended(session, cause));
+        fetch = new Transfer(session, install, call);
         return true;
     }
 
@@ -68,27 +85,29 @@ final class CatchUpSlot {
 
     /** The session whose peer has not said anything for too long. */
     OptionalLong silent(long nowNanos) {
-        SegmentFetch current = fetch;
-        return current != null && nowNanos - current.heardNanos() > SILENT_NANOS
+        Transfer current = fetch;
+        return current != null && nowNanos - current.call().lastReceivedNanos() > IDLE_TIMEOUT_NANOS
                 ? OptionalLong.of(current.session())
                 : OptionalLong.empty();
     }
 
     void put(List<RowChange> rows) {
         if (fetch != null) {
-            fetch.put(rows);
+            SnapshotReceiver.putRows(fetch.install(), rows);
         }
     }
 
     /** Blocks on the flush. Null if the rows became the segment; else why they cannot. */
     @Nullable
     RuntimeException finish(Position position) {
-        SegmentFetch finishing = fetch;
+        Transfer finishing = fetch;
         if (finishing == null) {
             return new IllegalStateException("no catch-up is under way");
         }
         try {
-            finishing.finish(position);
+            finishing.install().finish(position);
+            finishing.call().detach();
+            finishing.install().close();
         } catch (DigestMismatch | IllegalArgumentException e) {
             return e;
         }
@@ -103,10 +122,11 @@ final class CatchUpSlot {
 
     void abandon() {
         waiting = null;
-        SegmentFetch abandoned = fetch;
+        Transfer abandoned = fetch;
         if (abandoned != null) {
             fetch = null;
-            abandoned.abandon();
+            abandoned.call().cancel(SnapshotReceiver.CANCEL_REASON);
+            abandoned.install().close();
             node.fetches().giveBack();
         }
     }

@@ -1,6 +1,7 @@
 package io.nexus.api.replication.sink;
 
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.TailBatch;
 import io.nexus.api.raft.RaftGroupView;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -24,15 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node's copies of the segments that it does not host: follows one upstream in each stream, applies what
  * comes on one writer thread. The store's write-ahead log makes these writes durable.
  */
 public final class FeedClient implements ReplicaStates, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(FeedClient.class);
+
     private static final long TICK_MILLIS = 250;
     private static final int FETCHES_AT_ONCE = 2;
     private static final long CLOSE_SECONDS = 10;
@@ -85,8 +83,8 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         for (int stream = 0; stream <= ports.cluster.plan().segmentCount(); stream++) {
             know(stream);
         }
-        writer = Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "feed-apply"));
-        repairer = Executors.newSingleThreadExecutor(task -> new Thread(task, "feed-repair"));
+        writer = Threads.named("feed-apply").scheduler();
+        repairer = Threads.named("feed-repair").fixedPool(1);
         ScheduledFuture<?> unused =
                 writer.scheduleWithFixedDelay(guarded(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -184,8 +182,8 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         });
         writing.shutdown(); // after what is queued
         repairs.shutdownNow(); // they hold snapshots
-        awaitEnd(repairs);
-        awaitEnd(writing);
+        Threads.awaitTermination(repairs, CLOSE_SECONDS, "feed-repair");
+        Threads.awaitTermination(writing, CLOSE_SECONDS, "feed-apply");
     }
 
     private void tick() {
@@ -253,15 +251,5 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
                 throw e;
             }
         };
-    }
-
-    private static void awaitEnd(ExecutorService executor) {
-        try {
-            if (!executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.atError().log("the feed's writer does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * One stream that this node follows: does what the {@link StreamReceiver} says, and tells it what happened. Writer
  * thread only, but for {@link #state}.
  */
-final class FollowedStream implements SegmentFetch.Events, SegmentRepair.Events {
+final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedStream.class);
     /** Reasons to choose again for which the peer is not to blame. */
     private static final Set<Effect.Why> BLAMELESS = EnumSet.of(Effect.Why.TOO_OLD, Effect.Why.DIGEST, Effect.Why.FULL);

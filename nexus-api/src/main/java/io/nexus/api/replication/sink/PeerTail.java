@@ -1,8 +1,7 @@
 package io.nexus.api.replication.sink;
 
 import io.grpc.Channel;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientResponseObserver;
+import io.nexus.api.peer.InboundStream;
 import io.nexus.api.peer.v1.FeedServiceGrpc;
 import io.nexus.api.peer.v1.TailBatch;
 import io.nexus.api.peer.v1.TailRequest;
@@ -26,14 +25,9 @@ final class PeerTail {
     private final String peer;
     private final String selfId;
     private final String clusterId;
-    private final Executor writer;
-    private final Events events;
-    private volatile @Nullable ClientCallStreamObserver<TailRequest> call;
-    private volatile long heardNanos = System.nanoTime();
-    private volatile boolean over;
-    // of the writer thread
+    private final InboundStream<TailRequest, TailBatch> call;
+
     private long acknowledgedNanos = System.nanoTime() - ACKNOWLEDGE_NANOS;
-    private int taken;
 
     /** Called on the writer thread. */
     interface Events {
@@ -47,8 +41,12 @@ final class PeerTail {
         this.peer = peer;
         this.selfId = selfId;
         this.clusterId = clusterId;
-        this.writer = writer;
-        this.events = events;
+        this.call = new InboundStream<>(
+                IN_FLIGHT,
+                ASKED_AT_ONCE,
+                writer,
+                batch -> events.batch(this, batch),
+                cause -> events.ended(this, cause));
     }
 
     String peer() {
@@ -57,12 +55,12 @@ final class PeerTail {
 
     /** When the peer last sent anything, of {@link System#nanoTime}. */
     long heardNanos() {
-        return heardNanos;
+        return call.lastReceivedNanos();
     }
 
     void open(Channel channel) {
         // Batches are handed over where they arrive.
-        FeedServiceGrpc.newStub(channel).withExecutor(Runnable::run).tail(new Answers());
+        FeedServiceGrpc.newStub(channel).withExecutor(Runnable::run).tail(call);
     }
 
     void subscribe(Cursor from) {
@@ -75,20 +73,15 @@ final class PeerTail {
 
     /** At once, or not at all if the peer heard a moment ago. */
     void acknowledge(Cursor applied) {
-        ClientCallStreamObserver<TailRequest> out = call;
         long now = System.nanoTime();
-        if (now - acknowledgedNanos >= ACKNOWLEDGE_NANOS && out != null && out.isReady()) {
+        if (now - acknowledgedNanos >= ACKNOWLEDGE_NANOS && call.isReady()) {
             acknowledgedNanos = now;
             send(request().addApplied(FeedMapper.position(applied)));
         }
     }
 
     void close() {
-        over = true;
-        ClientCallStreamObserver<TailRequest> out = call;
-        if (out != null) {
-            out.cancel("no stream is followed here any more", null);
-        }
+        call.cancel("This node no longer follows any stream on the peer.");
     }
 
     private TailRequest.Builder request() {
@@ -96,54 +89,6 @@ final class PeerTail {
     }
 
     private void send(TailRequest.Builder request) {
-        ClientCallStreamObserver<TailRequest> out = call;
-        if (out != null && !over) {
-            out.onNext(request.build());
-        }
-    }
-
-    private final class Answers implements ClientResponseObserver<TailRequest, TailBatch> {
-        @Override
-        public void beforeStart(ClientCallStreamObserver<TailRequest> out) {
-            out.disableAutoRequestWithInitial(IN_FLIGHT);
-            call = out;
-        }
-
-        @Override
-        public void onNext(TailBatch batch) {
-            heardNanos = System.nanoTime();
-            writer.execute(() -> take(batch));
-        }
-
-        private void take(TailBatch batch) {
-            if (over) {
-                return;
-            }
-            events.batch(PeerTail.this, batch);
-            ClientCallStreamObserver<TailRequest> out = call;
-            if (++taken == ASKED_AT_ONCE && out != null && !over) {
-                taken = 0;
-                out.request(ASKED_AT_ONCE);
-            }
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            end(cause);
-        }
-
-        @Override
-        public void onCompleted() {
-            end(null);
-        }
-
-        private void end(@Nullable Throwable cause) {
-            writer.execute(() -> {
-                if (!over) {
-                    over = true;
-                    events.ended(PeerTail.this, cause);
-                }
-            });
-        }
+        call.send(request.build());
     }
 }

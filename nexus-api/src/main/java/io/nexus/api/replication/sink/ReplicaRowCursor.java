@@ -3,7 +3,6 @@ package io.nexus.api.replication.sink;
 import io.grpc.Channel;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.CatchUpChunk;
-import io.nexus.api.peer.v1.CatchUpRequest;
 import io.nexus.api.replication.FeedMapper;
 import io.nexus.crdt.CorruptBytes;
 import io.nexus.crdt.Position;
@@ -51,21 +50,17 @@ public abstract class ReplicaRowCursor implements AutoCloseable {
         if (channel == null) {
             throw new IOException(node + " left the roster");
         }
-        return new Remote(new RemoteChunks(
+        return new Remote(new SnapshotReceiver(
                 channel,
-                CatchUpRequest.newBuilder()
-                        .setClusterId(clusterId)
-                        .setFrom(peers.selfId())
-                        .setStream(segment)
-                        .build()));
+                SnapshotReceiver.request(clusterId, peers.selfId(), segment).build()));
     }
 
     private static final class Remote extends ReplicaRowCursor {
-        private final RemoteChunks chunks;
+        private final SnapshotReceiver chunks;
         private final Queue<RowChange> rows = new ArrayDeque<>();
         private @Nullable Position position;
 
-        private Remote(RemoteChunks chunks) {
+        private Remote(SnapshotReceiver chunks) {
             this.chunks = chunks;
         }
 

@@ -76,10 +76,7 @@ public final class SegmentPuller implements SegmentSource {
             throws Exception {
         Position here = anew ? null : store.position();
         ByteString known = here == null ? ByteString.EMPTY : ByteString.copyFrom(PositionCodec.encode(here));
-        CatchUpRequest request = CatchUpRequest.newBuilder()
-                .setClusterId(cluster.plan().clusterId())
-                .setFrom(peers.selfId())
-                .setStream(segment)
+        CatchUpRequest request = SnapshotReceiver.request(cluster.plan().clusterId(), peers.selfId(), segment)
                 .setMinIncarnation(minIncarnation)
                 .setMinLogIndex(minLogIndex)
                 .setKnown(known)
@@ -107,7 +104,7 @@ public final class SegmentPuller implements SegmentSource {
         if (channel == null) {
             throw new IOException(peer + " left the roster");
         }
-        try (RemoteChunks chunks = new RemoteChunks(channel, request)) {
+        try (SnapshotReceiver chunks = new SnapshotReceiver(channel, request)) {
             CatchUpChunk first = chunks.next();
             if (!first.getLast() || !goOn(store, request, FeedMapper.position(first))) {
                 try (SegmentStore.Install install = store.install()) {
@@ -133,7 +130,7 @@ public final class SegmentPuller implements SegmentSource {
         return isKnown;
     }
 
-    private void install(SegmentStore.Install install, CatchUpChunk first, RemoteChunks chunks, SegmentStore store)
+    private void install(SegmentStore.Install install, CatchUpChunk first, SnapshotReceiver chunks, SegmentStore store)
             throws IOException, InterruptedException {
         Branches branches = Branches.NONE;
         for (CatchUpChunk chunk = first; ; chunk = chunks.next()) {
@@ -144,13 +141,13 @@ public final class SegmentPuller implements SegmentSource {
                 return;
             }
             metrics.caughtUp(chunk.getRows().size());
-            for (RowChange row : FeedMapper.rows(chunk)) {
+            List<RowChange> rows = FeedMapper.rows(chunk);
+            SnapshotReceiver.putRows(install, rows);
+            for (RowChange row : rows) {
                 byte[] value = row.value();
-                if (value == null) {
-                    throw new CorruptBytes("a deleted row in a whole segment");
+                if (value != null && RowKeys.isBranches(row.key())) {
+                    branches = BranchesRow.decode(value);
                 }
-                install.put(row.key(), value);
-                branches = RowKeys.isBranches(row.key()) ? BranchesRow.decode(value) : branches;
             }
         }
     }

@@ -34,10 +34,8 @@ import org.slf4j.LoggerFactory;
  * Finds out in which rows this copy differs from a peer's: recounts its own, asks the peer for a recount of its own, and
  * follows the {@link RepairPlan}. Runs on the repair thread, where it blocks; what it finds goes to the writer thread.
  */
-public final class SegmentRepair implements Runnable {
+final class SegmentRepair implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentRepair.class);
-    /** Of rows read on this side: repairs share the disk with those who serve. */
-    public static final long BYTES_PER_SECOND = 64L << 20;
 
     private static final long DECISION_SECONDS = 30;
 
@@ -101,7 +99,7 @@ public final class SegmentRepair implements Runnable {
             if (snapshot == null) {
                 throw new IOException("there is nothing to repair");
             }
-            Recount own = snapshot.recount(new ReadRateLimiter(BYTES_PER_SECOND));
+            Recount own = snapshot.recount(new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND));
             found = own;
             call.start(channel);
             reconcile(snapshot, own);
@@ -139,8 +137,8 @@ public final class SegmentRepair implements Runnable {
             }
         }
         RangePrint before = new RangePrint(KeyRange.ALL, own.rows(), own.digest());
-        RepairPlan plan =
-                new RepairPlan(new SnapshotRows(snapshot, new ReadRateLimiter(BYTES_PER_SECOND)), before, goal);
+        RepairPlan plan = new RepairPlan(
+                new SnapshotRows(snapshot, new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND)), before, goal);
         Next next = plan.next();
         while (true) {
             if (next instanceof Next.Expand expand) {
@@ -175,7 +173,8 @@ public final class SegmentRepair implements Runnable {
     void verify(Position of) {
         try (SegmentStore.StoreSnapshot snapshot = store.snapshot()) {
             boolean intact = snapshot != null
-                    && snapshot.recount(new ReadRateLimiter(BYTES_PER_SECOND)).intact();
+                    && snapshot.recount(new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND))
+                            .intact();
             tell(() -> events.repairVerified(session, of, intact));
         } catch (ReadRateLimiter.Interrupted e) {
             Thread.currentThread().interrupt(); // the node is closing

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.peer.FlowControlledStream;
 import io.nexus.api.peer.v1.CatchUpChunk;
 import io.nexus.api.peer.v1.CatchUpRequest;
@@ -21,8 +22,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
 
     /** Before the server takes calls. */
     public synchronized void start() {
-        ScheduledThreadPoolExecutor tails = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "feed-serve"));
+        ScheduledThreadPoolExecutor tails = Threads.named("feed-serve").scheduler();
         tails.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         ScheduledFuture<?> unused = tails.scheduleWithFixedDelay(
                 () -> sessions.forEach(this::keepAlive),
@@ -72,8 +71,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
                 KEEP_ALIVE_TICK_MILLIS,
                 TimeUnit.MILLISECONDS);
         serving = tails;
-        bulk = new ThreadPoolExecutor(
-                0, BULK_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> new Thread(task, "feed-bulk"));
+        bulk = Threads.named("feed-bulk").onDemandPool(BULK_THREADS);
     }
 
     /** Sends its followers away, so that they need not find out by silence; before the store is closed. Idempotent. */
@@ -85,21 +83,11 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         if (tails == null || senders == null || tails.isShutdown()) {
             return;
         }
-        tails.execute(() -> sessions.forEach(session -> session.end(status(Status.UNAVAILABLE, STOPPING))));
+        tails.execute(() -> sessions.forEach(session -> session.fail(status(Status.UNAVAILABLE, STOPPING))));
         tails.shutdown();
         senders.shutdownNow(); // they hold snapshots of a store that is about to be closed
-        awaitEnd(tails);
-        awaitEnd(senders);
-    }
-
-    private static void awaitEnd(ExecutorService executor) {
-        try {
-            if (!executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.atError().log("serving the feed does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.awaitTermination(tails, CLOSE_SECONDS, "feed-serve");
+        Threads.awaitTermination(senders, CLOSE_SECONDS, "feed-bulk");
     }
 
     @Override
@@ -264,7 +252,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
 
         private void fail(StatusRuntimeException why) {
             sessions.remove(session);
-            onServing(executor, () -> session.end(why));
+            onServing(executor, () -> session.fail(why));
         }
 
         @Override

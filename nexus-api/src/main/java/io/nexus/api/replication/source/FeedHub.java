@@ -1,7 +1,6 @@
 package io.nexus.api.replication.source;
 
 import io.nexus.api.replication.CorruptionListener;
-import io.nexus.api.replication.DigestComparison;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.crdt.Branches;
@@ -80,7 +79,7 @@ public final class FeedHub implements FeedListener {
 
     /** The digest of this node's copy when it was there; null if it was not, or too long ago. */
     public @Nullable Digest digestAt(int stream, int incarnation, long seq) {
-        Digest now = DigestComparison.digestOf(store.segment(stream).position(), incarnation, seq);
+        Digest now = FeedPublisher.digestOf(store.segment(stream).position(), incarnation, seq);
         return now != null ? now : outlets.get(stream).digestAt(incarnation, seq);
     }
 

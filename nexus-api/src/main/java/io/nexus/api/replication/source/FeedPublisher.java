@@ -1,6 +1,5 @@
 package io.nexus.api.replication.source;
 
-import io.nexus.api.replication.DigestComparison;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.FeedRing;
@@ -75,8 +74,16 @@ final class FeedPublisher {
     Digest digestAt(int incarnation, long seq) {
         synchronized (committedSeq) {
             int slot = (int) (seq % TIMES);
-            return committedSeq[slot] == seq ? DigestComparison.digestOf(committed[slot], incarnation, seq) : null;
+            return committedSeq[slot] == seq ? digestOf(committed[slot], incarnation, seq) : null;
         }
+    }
+
+    /** Returns the digest of the position if it has the given incarnation and seq, otherwise null. */
+    static @Nullable Digest digestOf(@Nullable Position position, int incarnation, long seq) {
+        if (position == null || position.incarnation() != incarnation || position.seq() != seq) {
+            return null;
+        }
+        return position.digest();
     }
 
     /** @param wake must not block: it is called on the writer's thread */

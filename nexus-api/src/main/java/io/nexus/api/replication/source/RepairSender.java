@@ -9,7 +9,6 @@ import io.nexus.api.peer.v1.RepairRequest;
 import io.nexus.api.replication.ReadRateLimiter;
 import io.nexus.api.replication.repair.RepairMapper;
 import io.nexus.api.replication.repair.SnapshotRows;
-import io.nexus.api.replication.sink.SegmentRepair;
 import io.nexus.crdt.repair.KeyRange;
 import io.nexus.crdt.repair.RangePrint;
 import io.nexus.crdt.repair.RepairSource;
@@ -83,7 +82,7 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
     }
 
     private void serve(StoreSnapshot snapshot) throws InterruptedException {
-        IntConsumer pace = new ReadRateLimiter(SegmentRepair.BYTES_PER_SECOND);
+        IntConsumer pace = new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND);
         Recount own = snapshot.recount(pace);
         if (!own.intact()) {
             hub.foundWrong(own);

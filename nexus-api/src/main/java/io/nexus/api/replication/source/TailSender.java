@@ -2,8 +2,8 @@ package io.nexus.api.replication.source;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.nexus.api.peer.LiveStreamSender;
 import io.nexus.api.peer.v1.StreamPosition;
 import io.nexus.api.peer.v1.TailBatch;
 import io.nexus.api.peer.v1.TailRequest;
@@ -14,11 +14,8 @@ import io.nexus.crdt.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One follower at the other end of a Tail call: a cursor for each stream it asked for, and nothing queued. Sends while
@@ -26,32 +23,28 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * they are over. A cursor that is ahead of the store is waited for a moment: the follower comes from a node that got
  * the last steps a little earlier. All but {@link #wake} runs on the endpoint's serving thread.
  */
-final class TailSender {
+final class TailSender extends LiveStreamSender<TailBatch> {
     private static final int BATCH_BYTES = 64 << 10;
-    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final FeedHub hub;
     private final FanoutLimiter fanout;
-    private final ServerCallStreamObserver<TailBatch> out;
-    private final ScheduledExecutorService serving;
+
     private final Map<Integer, Subscription> subscriptions = new TreeMap<>();
-    private final AtomicBoolean scheduled = new AtomicBoolean();
+
     private final Runnable wake = this::wake;
-    private volatile long sentNanos = System.nanoTime() - LINGER_NANOS;
+
     private String follower = "";
-    private boolean closed;
 
     TailSender(
             FeedHub hub,
             FanoutLimiter fanout,
             ServerCallStreamObserver<TailBatch> out,
             ScheduledExecutorService serving) {
+        super(out, serving);
         this.hub = hub;
         this.fanout = fanout;
-        this.out = out;
-        this.serving = serving;
     }
 
     private static final class Subscription {
@@ -64,25 +57,8 @@ final class TailSender {
         }
     }
 
-    /** There may be something to send. Any thread; does not block. */
-    void wake() {
-        if (!scheduled.compareAndSet(false, true)) {
-            return;
-        }
-        long wait = sentNanos + LINGER_NANOS - System.nanoTime();
-        try {
-            if (wait <= 0) {
-                serving.execute(this::pump);
-            } else {
-                ScheduledFuture<?> unused = serving.schedule(this::pump, wait, TimeUnit.NANOSECONDS);
-            }
-        } catch (RejectedExecutionException e) {
-            scheduled.set(false); // the endpoint is closing
-        }
-    }
-
     void handle(TailRequest request) {
-        if (closed) {
+        if (isClosed()) {
             return;
         }
         follower = request.getFrom();
@@ -96,7 +72,7 @@ final class TailSender {
         for (StreamPosition applied : request.getAppliedList()) {
             hub.acknowledged(applied.getStream(), applied.getSeq(), now);
         }
-        pump();
+        flush();
     }
 
     private void subscribe(Cursor from) {
@@ -115,13 +91,13 @@ final class TailSender {
         }
     }
 
-    private void pump() {
-        scheduled.set(false);
-        boolean more = !closed;
-        while (more && out.isReady()) {
+    @Override
+    protected void sendAvailable() {
+        boolean more = true;
+        while (more && canSend()) {
             more = false;
             for (Subscription subscription : List.copyOf(subscriptions.values())) {
-                more |= out.isReady() && send(subscription);
+                more |= canSend() && send(subscription);
             }
         }
     }
@@ -153,9 +129,8 @@ final class TailSender {
 
     /** So that the follower can tell a quiet stream from a dead connection. */
     void keepAlive() {
-        pump(); // what waits for the store to reach its cursor does not wait for ever
-        boolean quiet = System.nanoTime() - sentNanos >= KEEP_ALIVE_NANOS;
-        if (!closed && quiet && out.isReady() && !subscriptions.isEmpty()) {
+        flush(); // what waits for the store to reach its cursor does not wait for ever
+        if (isKeepAliveDue() && !subscriptions.isEmpty()) {
             Subscription any = subscriptions.values().iterator().next();
             if (any.answered) {
                 emit(batch(any.cursor.stream(), List.of()));
@@ -163,24 +138,8 @@ final class TailSender {
         }
     }
 
-    /** Tells the follower why it is sent away. */
-    void end(StatusRuntimeException why) {
-        if (!closed) {
-            close();
-            out.onError(why);
-        }
-    }
-
-    /** The follower has nothing more to say. */
-    void complete() {
-        if (!closed) {
-            close();
-            out.onCompleted();
-        }
-    }
-
-    void close() {
-        closed = true;
+    @Override
+    protected void onClose() {
         for (int stream : List.copyOf(subscriptions.keySet())) {
             drop(stream);
         }
@@ -191,11 +150,6 @@ final class TailSender {
             fanout.leave(stream, follower);
             hub.removeWake(stream, wake);
         }
-    }
-
-    private void emit(TailBatch batch) {
-        sentNanos = System.nanoTime();
-        out.onNext(batch);
     }
 
     private TailBatch batch(int stream, List<byte[]> steps) {

@@ -1,5 +1,6 @@
 package io.nexus.api.service.read;
 
+import io.nexus.api.common.concurrent.WaiterRegistry;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Branches.Coverage;
@@ -10,11 +11,8 @@ import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +27,8 @@ public final class PositionWaiters implements FeedListener {
     /** How far the copies were at the last step or install that was heard of, or as this node found them. */
     private final Map<Integer, Position> heard = new ConcurrentHashMap<>();
 
-    private final Map<Integer, Set<Waiter>> waiting = new ConcurrentHashMap<>();
-    private final AtomicInteger count = new AtomicInteger();
+    private final WaiterRegistry<Integer, Token, Coverage> waiters =
+            new WaiterRegistry<>(WAITING_MAX, Coverage.NOT_YET);
 
     /** @param segmentsMax the highest number that a segment can have; nothing may be written to the store yet */
     public PositionWaiters(NodeStore store, int segmentsMax) {
@@ -40,27 +38,19 @@ public final class PositionWaiters implements FeedListener {
         }
     }
 
-    private record Waiter(Token token, CompletableFuture<Coverage> reached) {}
-
     /**
      * Completes once the copy covers the token, or was found to be on a branch without it; with NOT_YET when the time is
      * over or too many wait.
      */
     public CompletableFuture<Coverage> await(Token token, long nanos) {
         Coverage now = reached(token);
-        if (now != Coverage.NOT_YET || nanos <= 0 || !admitted()) {
+        if (now != Coverage.NOT_YET || nanos <= 0) {
             return CompletableFuture.completedFuture(now);
         }
-        Waiter waiter = new Waiter(token, new CompletableFuture<>());
-        Set<Waiter> line = waiting.computeIfAbsent(token.stream(), segment -> ConcurrentHashMap.newKeySet());
-        line.add(waiter);
-        CompletableFuture<Coverage> reached = waiter.reached
-                .completeOnTimeout(Coverage.NOT_YET, nanos, TimeUnit.NANOSECONDS)
-                .whenComplete((done, failure) -> {
-                    line.remove(waiter);
-                    count.decrementAndGet();
-                });
-        release(token.stream()); // it may have come in between
+        CompletableFuture<Coverage> reached = waiters.register(token.stream(), token, nanos);
+        if (!reached.isDone()) {
+            release(token.stream()); // it may have come in between
+        }
         return reached;
     }
 
@@ -70,10 +60,6 @@ public final class PositionWaiters implements FeedListener {
         Position last = heard.get(token.stream());
         boolean isTold = stored == Coverage.SATISFIED && token.seq() > 0; // nobody hears of a copy that is empty yet
         return isTold ? coverage(copy, last, token) : stored;
-    }
-
-    private boolean admitted() {
-        return count.getAndUpdate(n -> Math.min(n + 1, WAITING_MAX)) < WAITING_MAX;
     }
 
     @Override
@@ -96,15 +82,10 @@ public final class PositionWaiters implements FeedListener {
     }
 
     private void release(int segment) {
-        Set<Waiter> line = waiting.get(segment);
-        if (line != null) {
-            line.forEach(waiter -> {
-                Coverage coverage = reached(waiter.token);
-                if (coverage != Coverage.NOT_YET) {
-                    waiter.reached.complete(coverage);
-                }
-            });
-        }
+        waiters.complete(segment, token -> {
+            Coverage coverage = reached(token);
+            return coverage == Coverage.NOT_YET ? null : coverage;
+        });
     }
 
     /** The fork table is read only for a token of an older incarnation: a read from memory, and a rare one. */

@@ -1,10 +1,10 @@
-package io.nexus.api.replication;
+package io.nexus.api.replication.scrub;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.replication.PeerProgress;
 import io.nexus.api.replication.source.FeedHub;
 import io.nexus.crdt.Digest;
-import io.nexus.crdt.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,13 +68,5 @@ public final class DigestComparison {
     private List<String> members(int segment) {
         List<List<String>> seats = cluster.plan().seats();
         return segment < seats.size() ? seats.get(segment) : List.of();
-    }
-
-    /** Null unless the store is there now. */
-    public static @Nullable Digest digestOf(@Nullable Position here, int incarnation, long seq) {
-        if (here == null || here.incarnation() != incarnation || here.seq() != seq) {
-            return null;
-        }
-        return here.digest();
     }
 }

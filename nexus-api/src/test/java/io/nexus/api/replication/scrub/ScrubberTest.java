@@ -1,9 +1,8 @@
-package io.nexus.api.replication.repair;
+package io.nexus.api.replication.scrub;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.replication.DigestComparison;
 import io.nexus.api.replication.FeedLab;
 import io.nexus.api.replication.FeedNode;
 import io.nexus.statemachine.storage.InMemoryNodeStore;

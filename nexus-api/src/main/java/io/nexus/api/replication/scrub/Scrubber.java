@@ -1,8 +1,8 @@
-package io.nexus.api.replication.repair;
+package io.nexus.api.replication.scrub;
 
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.RaftGroupView;
-import io.nexus.api.replication.DigestComparison;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.PeerProgress;
 import io.nexus.api.replication.ReadRateLimiter;
@@ -37,7 +37,7 @@ public final class Scrubber implements AutoCloseable {
     private final long intervalNanos;
     private final DigestComparison comparison;
     private final Map<Integer, Long> lookedIntoNanos = new HashMap<>();
-    private final Thread thread = new Thread(this::run, "feed-scrub");
+    private final Thread thread = Threads.daemons("feed-scrub").newThread(this::run);
     private volatile int done;
     private volatile boolean closed;
 
@@ -76,7 +76,7 @@ public final class Scrubber implements AutoCloseable {
 
     public void start() {
         ports.metrics.scrubProgress(() -> (double) done / streams());
-        thread.setDaemon(true);
+
         thread.start();
     }
 
