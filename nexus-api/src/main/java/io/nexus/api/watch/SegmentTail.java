@@ -51,7 +51,7 @@ final class SegmentTail implements WatchPart {
     }
 
     /** The lane has come to a step that concerns this watcher. */
-    void mark(long seq) {
+    void addMatch(long seq) {
         if (marks.size() == MARKS_MAX) {
             sweepFrom = sweepTo < sweepFrom ? marks.getFirst() : sweepFrom;
             sweepTo = seq;
@@ -177,7 +177,7 @@ final class SegmentTail implements WatchPart {
     }
 
     @Override
-    public void mark(TokenDraft draft) {
+    public void mark(TokenPlaces draft) {
         WatchToken.Place place = awaited;
         Cursor here = lane.branch;
         if (place != null) {

@@ -167,7 +167,7 @@ final class SourceTail implements WatchPart {
     }
 
     @Override
-    public void mark(TokenDraft draft) {
+    public void mark(TokenPlaces draft) {
         draft.source(subtree.name(), position);
     }
 

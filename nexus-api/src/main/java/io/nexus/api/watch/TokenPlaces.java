@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The places of a watcher, as its parts tell them, on their way into a token. Serving thread only. */
-final class TokenPlaces implements WatchPart.TokenDraft {
+final class TokenPlaces {
     private final WatchToken.Place[] places;
     private final Map<String, String> positions = new TreeMap<>();
 
@@ -25,13 +25,11 @@ final class TokenPlaces implements WatchPart.TokenDraft {
         return new WatchToken(cluster, filter.fold(), List.of(places), positions).encode();
     }
 
-    @Override
-    public void place(int stream, WatchToken.Place place) {
+    void place(int stream, WatchToken.Place place) {
         places[stream] = place;
     }
 
-    @Override
-    public void source(String name, String position) {
+    void source(String name, String position) {
         positions.put(name, position);
     }
 }

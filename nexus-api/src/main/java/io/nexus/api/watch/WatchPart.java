@@ -22,19 +22,12 @@ interface WatchPart {
     boolean settled() throws Fallen;
 
     /** Up to where the watcher has seen everything; only while it is settled. */
-    void mark(TokenDraft draft);
+    void mark(TokenPlaces draft);
 
     /** Steps that wait to be told. */
     long lag();
 
     void close();
-
-    /** Collects the places of a token. */
-    interface TokenDraft {
-        void place(int stream, WatchToken.Place place);
-
-        void source(String name, String position);
-    }
 
     /** The part cannot go on from where it is. */
     final class Fallen extends Exception {

@@ -137,7 +137,7 @@ final class WatchSession {
     /* --------------- news --------------- */
 
     void mark(int stream, long seq) {
-        tails.get(stream).mark(seq);
+        tails.get(stream).addMatch(seq);
     }
 
     void jumped(int stream, Cause why) {
