@@ -13,12 +13,12 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <!-- What the server in nexus-api needs beside these when it runs. -->
+    <!-- The remaining run-time dependencies of the server in nexus-api, where they are optional. -->
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId><scope>runtime</scope>
-      <!-- Other versions of these than the rest of gRPC brings. -->
+      <!-- This artifact asks for other versions of these than the rest of gRPC does. -->
       <exclusions>
         <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
         <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
@@ -28,6 +28,14 @@
     <dependency><groupId>io.javalin</groupId><artifactId>javalin</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><scope>runtime</scope></dependency>
+    <!-- Only the benchmark jar uses these, and dist.xml puts them in lib/bench. Their own dependencies are excluded, so
+         they cannot add or change a library of the server. jetcd-grpc supplies etcd's generated messages. -->
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-grpc</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -44,7 +52,37 @@
       <resource><directory>src/main/resources</directory><includes><include>nexus-version.properties</include></includes><filtering>true</filtering></resource>
     </resources>
     <plugins>
-      <!-- target/nexus: bin, lib and conf, as it is installed on a machine. With -Pdist a tar.gz of it. -->
+      <!-- The rival benchmarks get a jar of their own, which a server never loads. BenchJarTest checks both lists. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <excludes>
+                <exclude>io/nexus/cli/bench/baseline/**</exclude>
+                <exclude>io/nexus/cli/bench/provider/**</exclude>
+                <exclude>io/nexus/cli/bench/rivals/**</exclude>
+                <exclude>META-INF/services/io.nexus.cli.bench.RivalBenchmarks</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>bench-jar</id>
+            <goals><goal>jar</goal></goals>
+            <configuration>
+              <classifier>bench</classifier>
+              <includes>
+                <include>io/nexus/cli/bench/baseline/**</include>
+                <include>io/nexus/cli/bench/provider/**</include>
+                <include>io/nexus/cli/bench/rivals/**</include>
+                <include>META-INF/services/io.nexus.cli.bench.RivalBenchmarks</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Lays out the distribution (bin, lib and conf) in target/nexus, or with -Pdist as a tar.gz. -->
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>

@@ -8,6 +8,19 @@
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>true</useProjectArtifact>
+      <excludes>
+        <exclude>org.postgresql:postgresql</exclude>
+        <exclude>io.etcd:jetcd-grpc</exclude>
+      </excludes>
+    </dependencySet>
+    <!-- The launcher adds lib/bench to the class path for `nexus bench` only. -->
+    <dependencySet>
+      <outputDirectory>lib/bench</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>org.postgresql:postgresql</include>
+        <include>io.etcd:jetcd-grpc</include>
+      </includes>
     </dependencySet>
   </dependencySets>
   <fileSets>
@@ -17,6 +30,11 @@
     </fileSet>
   </fileSets>
   <files>
+    <file>
+      <source>${project.build.directory}/${project.artifactId}-${project.version}-bench.jar</source>
+      <outputDirectory>lib/bench</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
     <file>
       <source>${project.basedir}/../scripts/nexus</source>
       <outputDirectory>bin</outputDirectory>

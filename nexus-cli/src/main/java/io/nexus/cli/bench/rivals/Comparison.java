@@ -1,5 +1,7 @@
 package io.nexus.cli.bench.rivals;
 
+import io.nexus.cli.bench.RivalBenchmarks.ComparedSystem;
+import io.nexus.cli.bench.RivalBenchmarks.PeersOptions;
 import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.load.Bounds;
 import io.nexus.cli.bench.load.Job;
@@ -38,40 +40,6 @@ public final class Comparison {
 
     private static final int STREAMED_IN_FLIGHT = 1_024;
 
-    /** The systems, in the order in which they take their turns. */
-    public enum Systems {
-        echo,
-        /** One for each node of Nexus: what three processes can do on this machine. */
-        echo_three,
-        echo_streamed,
-        nexus,
-        nexus_streamed,
-        etcd,
-        redis,
-        postgresql
-    }
-
-    /**
-     * @param warmup of allocations before the measurement; only Nexus gets more than a minute
-     * @param addresses to measure with; as many again and more are there for the warm-up
-     * @param rounds of the measurement, after one warm-up: the median counts
-     * @param pools of Nexus; the others know none
-     * @param segments of Nexus; 0: as a node has them
-     * @param dir for logs and data; what a system leaves in it is removed, unless it failed
-     * @param basePort forty ports from here
-     */
-    public record Settings(
-            int inFlight,
-            Duration warmup,
-            Duration duration,
-            int rounds,
-            int addresses,
-            int pools,
-            int segments,
-            Path launcher,
-            Path dir,
-            int basePort) {}
-
     /**
      * What one system did.
      *
@@ -86,11 +54,14 @@ public final class Comparison {
             LoadResult lookup,
             double lookupCpuMicros) {}
 
-    private final Settings settings;
+    private final PeersOptions options;
+    private final Path workDir;
     private final Watching watching;
 
-    public Comparison(Settings settings, Watching watching) {
-        this.settings = settings;
+    /** @param workDir the directory for logs and data; a system's files are removed unless it fails */
+    public Comparison(PeersOptions options, Path workDir, Watching watching) {
+        this.options = options;
+        this.workDir = workDir;
         this.watching = watching;
     }
 
@@ -99,57 +70,55 @@ public final class Comparison {
     }
 
     /** @return a row for each variant of the system: its durability settings */
-    public List<Row> run(Systems system) throws InterruptedException {
+    public List<Row> run(ComparedSystem system) throws InterruptedException {
         return switch (system) {
-            case echo -> List.of(echo("echo", 1, CallMode.unary, settings.inFlight()));
-            case echo_three -> List.of(echo("echo three", NODES, CallMode.unary, settings.inFlight()));
+            case echo -> List.of(echo("echo", 1, CallMode.unary, options.inFlight()));
+            case echo_three -> List.of(echo("echo three", NODES, CallMode.unary, options.inFlight()));
             case echo_streamed -> List.of(echo("echo streamed", 1, CallMode.streamed, streamed()));
-            case nexus -> List.of(nexus("nexus", CallMode.unary, settings.inFlight()));
+            case nexus -> List.of(nexus("nexus", CallMode.unary, options.inFlight()));
             case nexus_streamed -> List.of(nexus("nexus streamed", CallMode.streamed, streamed()));
             case etcd -> {
                 Path program = program("etcd", "etcd-server", List.of());
-                yield List.of(ready("etcd", dir -> new Etcd(program, dir, settings.basePort(), settings.addresses())));
+                yield List.of(ready("etcd", dir -> new Etcd(program, dir, options.basePort(), options.addresses())));
             }
             case redis -> redis(program("redis-server", "redis-server", List.of()));
             case postgresql -> {
                 Path initdb = program("initdb", "postgresql", Postgres.places());
                 yield List.of(ready(
                         "postgresql",
-                        dir -> new Postgres(
-                                initdb, dir, settings.basePort(), settings.addresses(), settings.inFlight())));
+                        dir -> new Postgres(initdb, dir, options.basePort(), options.addresses(), options.inFlight())));
             }
         };
     }
 
     private Row echo(String name, int processes, CallMode carriage, int inFlight) throws InterruptedException {
         int connections = Math.max(ECHO_CONNECTIONS, 2 * processes);
-        Start start = dir -> new Echo(settings.launcher(), dir, settings.basePort(), processes, connections, carriage);
+        Start start = dir -> new Echo(options.launcher(), dir, options.basePort(), processes, connections, carriage);
         return measure(name, start, inFlight, warmup(ECHO_WARMUP), Long.MAX_VALUE);
     }
 
     private Row nexus(String name, CallMode carriage, int inFlight) throws InterruptedException {
-        int spare = SPARE * settings.addresses();
-        int addresses = spare + settings.addresses();
-        boolean isPatient = settings.warmup().compareTo(COMPILED) >= 0;
-        Start start = dir -> new NexusSystem(settings, dir, addresses, carriage, isPatient);
-        return measure(name, start, inFlight, settings.warmup(), spare);
+        int spare = SPARE * options.addresses();
+        int addresses = spare + options.addresses();
+        boolean isPatient = options.warmup().compareTo(COMPILED) >= 0;
+        Start start = dir -> new NexusSystem(options, dir, addresses, carriage, isPatient);
+        return measure(name, start, inFlight, options.warmup(), spare);
     }
 
     /** A program without a compiler of its own. */
     private Row ready(String name, Start start) throws InterruptedException {
-        return measure(name, start, settings.inFlight(), warmup(NATIVE_WARMUP), settings.addresses() / 3);
+        return measure(name, start, options.inFlight(), warmup(NATIVE_WARMUP), options.addresses() / 3);
     }
 
     private Duration warmup(Duration most) {
-        return settings.warmup().compareTo(most) < 0 ? settings.warmup() : most;
+        return options.warmup().compareTo(most) < 0 ? options.warmup() : most;
     }
 
     private List<Row> redis(Path program) throws InterruptedException {
         List<Row> rows = new ArrayList<>();
         for (String fsync : List.of("always", "everysec")) {
             rows.add(ready(
-                    "redis " + fsync,
-                    dir -> new Redis(program, dir, settings.basePort(), fsync, settings.addresses())));
+                    "redis " + fsync, dir -> new Redis(program, dir, options.basePort(), fsync, options.addresses())));
         }
         return rows;
     }
@@ -163,7 +132,7 @@ public final class Comparison {
 
     /** A stream is for many calls. */
     private int streamed() {
-        return Math.max(STREAMED_IN_FLIGHT, settings.inFlight());
+        return Math.max(STREAMED_IN_FLIGHT, options.inFlight());
     }
 
     /** @param cold so many allocations at most while it warms up */
@@ -176,14 +145,14 @@ public final class Comparison {
         try (Rival rival = start.in(dir)) {
             Job allocate = rival.allocate();
             run(name + ": warm up", allocate, pace, warmup, cold);
-            Window allocated = median(
-                    name + ": allocate", rival, allocate, pace, settings.addresses() * 2L / 3 / settings.rounds());
+            Window allocated =
+                    median(name + ": allocate", rival, allocate, pace, options.addresses() * 2L / 3 / options.rounds());
             Job lookup = rival.lookup();
             run(name + ": warm up", lookup, pace, warmup.dividedBy(3), Long.MAX_VALUE);
             Window found = median(name + ": look up", rival, lookup, pace, Long.MAX_VALUE);
             row = new Row(
                     name,
-                    rival.version() + (inFlight == settings.inFlight() ? "" : ", streamed, " + inFlight + " in flight"),
+                    rival.version() + (inFlight == options.inFlight() ? "" : ", streamed, " + inFlight + " in flight"),
                     rival.durability(),
                     allocated.result(),
                     allocated.cpuMicros(),
@@ -200,9 +169,9 @@ public final class Comparison {
     /** Of all rounds: what disturbed the machine in one of them does not count. */
     private Window median(String phase, Rival rival, Job job, Pace pace, long countEach) throws InterruptedException {
         List<Window> windows = new ArrayList<>();
-        for (int i = 0; i < settings.rounds(); i++) {
+        for (int i = 0; i < options.rounds(); i++) {
             double before = rival.cpuSeconds();
-            LoadResult result = run(phase, job, pace, settings.duration(), countEach);
+            LoadResult result = run(phase, job, pace, options.duration(), countEach);
             double used = rival.cpuSeconds() - before;
             windows.add(new Window(result, used * 1e6 / Math.max(1, result.succeeded())));
         }
@@ -223,7 +192,7 @@ public final class Comparison {
 
     private Path directory(String name) {
         try {
-            return Files.createDirectories(settings.dir().resolve(name.replace(' ', '-')));
+            return Files.createDirectories(workDir.resolve(name.replace(' ', '-')));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,6 @@
 package io.nexus.cli.bench.rivals;
 
+import io.nexus.cli.bench.RivalBenchmarks.PeersOptions;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.report.ReportJson;
 import io.nexus.cli.output.JsonOutput;
@@ -15,13 +16,13 @@ import java.util.Optional;
 public final class ComparisonReport {
     public static final String SCHEMA = "nexus-bench-peers/1";
 
-    private final Comparison.Settings settings;
+    private final PeersOptions options;
     private final List<Comparison.Row> rows;
     private final List<String> notes;
 
     /** @param notes what is missing, and why */
-    public ComparisonReport(Comparison.Settings settings, List<Comparison.Row> rows, List<String> notes) {
-        this.settings = settings;
+    public ComparisonReport(PeersOptions options, List<Comparison.Row> rows, List<String> notes) {
+        this.options = options;
         this.rows = List.copyOf(rows);
         this.notes = List.copyOf(notes);
     }
@@ -81,11 +82,11 @@ public final class ComparisonReport {
         root.put("schema", SCHEMA);
         root.put("at", Instant.now().toString());
         root.put("machine", ReportJson.machine());
-        root.put("in_flight", settings.inFlight());
-        root.put("warmup_seconds", settings.warmup().toMillis() / 1e3);
-        root.put("duration_seconds", settings.duration().toMillis() / 1e3);
-        root.put("rounds", settings.rounds());
-        root.put("pools", settings.pools());
+        root.put("in_flight", options.inFlight());
+        root.put("warmup_seconds", options.warmup().toMillis() / 1e3);
+        root.put("duration_seconds", options.duration().toMillis() / 1e3);
+        root.put("rounds", options.rounds());
+        root.put("pools", options.pools());
         root.put("systems", rows.stream().map(this::tree).toList());
         root.put("notes", notes);
         return JsonOutput.write(root);

@@ -1,7 +1,14 @@
 package io.nexus.cli.bench.rivals;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.nexus.cli.bench.fleet.FailureReason;
@@ -10,12 +17,6 @@ import io.nexus.cli.bench.fleet.UnaryCalls;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,10 +37,8 @@ final class Etcd implements Rival {
     private static final int NODES = 3;
     private static final int CONNECTIONS_EACH = 2;
 
-    private static final MethodDescriptor<byte[], byte[]> TXN = method("Txn");
-    private static final MethodDescriptor<byte[], byte[]> RANGE = method("Range");
-    /** Compare.target: CREATE. */
-    private static final int CREATE = 1;
+    private static final MethodDescriptor<TxnRequest, TxnResponse> TXN = KVGrpc.getTxnMethod();
+    private static final MethodDescriptor<RangeRequest, RangeResponse> RANGE = KVGrpc.getRangeMethod();
 
     private final List<ServerProcess> servers = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -101,7 +100,7 @@ final class Etcd implements Rival {
     private void awaitLeader() {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (true) {
-            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            CompletableFuture<RangeResponse> answer = new CompletableFuture<>();
             nodes.get(0).call(RANGE, range("leader?"), answer::complete, answer::completeExceptionally);
             if (answer.handle((value, failure) -> failure == null).join()) {
                 return;
@@ -129,7 +128,7 @@ final class Etcd implements Rival {
                 .call(
                         TXN,
                         txn("s/" + Holders.name(subscriber), "a/" + subscriber),
-                        answer -> ended(succeeded(answer), ticket),
+                        answer -> ended(answer.getSucceeded(), ticket),
                         failure -> ticket.failed(0, FailureReason.of(failure))));
     }
 
@@ -140,7 +139,7 @@ final class Etcd implements Rival {
                 .call(
                         RANGE,
                         range("s/" + Holders.name(subscriber)),
-                        answer -> ended(count(answer) == 1, ticket),
+                        answer -> ended(answer.getCount() == 1, ticket),
                         failure -> ticket.failed(0, FailureReason.of(failure))));
     }
 
@@ -167,105 +166,34 @@ final class Etcd implements Rival {
         servers.forEach(ServerProcess::close);
     }
 
-    /* --------------- messages --------------- */
-
-    private interface Fields {
-        void write(CodedOutputStream out) throws IOException;
-    }
-
-    private static byte[] message(Fields fields) {
-        try {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
-            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-            fields.write(out);
-            out.flush();
-            return bytes.toByteArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** TxnRequest: compare = 1, success = 2. */
-    private static byte[] txn(String subscriber, String address) {
-        return message(out -> {
-            out.writeByteArray(1, absent(subscriber));
-            out.writeByteArray(1, absent(address));
-            out.writeByteArray(2, put(subscriber, address));
-            out.writeByteArray(2, put(address, subscriber));
-        });
-    }
-
-    /** Compare: result = 1 (EQUAL is 0), target = 2, key = 3, create_revision = 5. */
-    private static byte[] absent(String key) {
-        return message(out -> {
-            out.writeEnum(2, CREATE);
-            out.writeByteArray(3, key.getBytes(StandardCharsets.US_ASCII));
-            out.writeInt64(5, 0);
-        });
-    }
-
-    /** RequestOp: request_put = 2. PutRequest: key = 1, value = 2. */
-    private static byte[] put(String key, String value) {
-        byte[] request = message(out -> {
-            out.writeByteArray(1, key.getBytes(StandardCharsets.US_ASCII));
-            out.writeByteArray(2, value.getBytes(StandardCharsets.US_ASCII));
-        });
-        return message(out -> out.writeByteArray(2, request));
-    }
-
-    /** RangeRequest: key = 1. */
-    private static byte[] range(String key) {
-        return message(out -> out.writeByteArray(1, key.getBytes(StandardCharsets.US_ASCII)));
-    }
-
-    /** TxnResponse: succeeded = 2. */
-    private static boolean succeeded(byte[] response) {
-        return number(response, 2) == 1;
-    }
-
-    /** RangeResponse: count = 4. */
-    private static long count(byte[] response) {
-        return number(response, 4);
-    }
-
-    /** A number field of the outermost message; 0 if it is not there. */
-    static long number(byte[] response, int field) {
-        try {
-            CodedInputStream in = CodedInputStream.newInstance(response);
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                if (tag == field << 3) {
-                    return in.readInt64();
-                }
-                in.skipField(tag);
-            }
-            return 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static MethodDescriptor<byte[], byte[]> method(String name) {
-        return MethodDescriptor.<byte[], byte[]>newBuilder()
-                .setType(MethodDescriptor.MethodType.UNARY)
-                .setFullMethodName("etcdserverpb.KV/" + name)
-                .setRequestMarshaller(new Bytes())
-                .setResponseMarshaller(new Bytes())
+    /** Writes both keys if neither exists. */
+    private static TxnRequest txn(String subscriberKey, String addressKey) {
+        ByteString subscriber = ByteString.copyFromUtf8(subscriberKey);
+        ByteString address = ByteString.copyFromUtf8(addressKey);
+        return TxnRequest.newBuilder()
+                .addCompare(absent(subscriber))
+                .addCompare(absent(address))
+                .addSuccess(put(subscriber, address))
+                .addSuccess(put(address, subscriber))
                 .build();
     }
 
-    private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
-        @Override
-        public InputStream stream(byte[] value) {
-            return new ByteArrayInputStream(value);
-        }
+    private static Compare absent(ByteString key) {
+        return Compare.newBuilder()
+                .setResult(Compare.CompareResult.EQUAL)
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setKey(key)
+                .setCreateRevision(0)
+                .build();
+    }
 
-        @Override
-        public byte[] parse(InputStream stream) {
-            try {
-                return stream.readAllBytes();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+    private static RequestOp put(ByteString key, ByteString value) {
+        return RequestOp.newBuilder()
+                .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value))
+                .build();
+    }
+
+    private static RangeRequest range(String key) {
+        return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     }
 }

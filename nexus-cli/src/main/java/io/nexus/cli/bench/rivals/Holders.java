@@ -2,7 +2,7 @@ package io.nexus.cli.bench.rivals;
 
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.NotedTicket;
-import java.util.List;
+import io.nexus.cli.bench.load.Steps;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -28,7 +28,7 @@ final class Holders {
     }
 
     Job allocate(Call call) {
-        return new Work("allocate", ticket -> {
+        return Steps.of("allocate", ticket -> {
             int subscriber = next.getAndIncrement();
             if (subscriber >= most) {
                 ticket.failed(0, "NO_ADDRESS_LEFT");
@@ -40,20 +40,8 @@ final class Holders {
 
     /** The older half of those that were allocated for: the last ones may not have been answered. */
     Job lookup(Call call) {
-        return new Work(
+        return Steps.of(
                 "lookup",
                 ticket -> call.start(ThreadLocalRandom.current().nextInt(Math.max(1, answered.get() / 2)), ticket));
-    }
-
-    private record Work(String name, java.util.function.Consumer<Job.Ticket> call) implements Job {
-        @Override
-        public List<String> kinds() {
-            return List.of(name);
-        }
-
-        @Override
-        public void start(Ticket ticket) {
-            call.accept(ticket);
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.nexus.cli.bench.rivals;
 
 import io.nexus.cli.bench.OwnCluster;
+import io.nexus.cli.bench.RivalBenchmarks.PeersOptions;
 import io.nexus.cli.bench.fleet.BenchPools;
 import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.fleet.Fleet;
@@ -33,18 +34,18 @@ public final class NexusSystem implements Rival {
      * @param isPatient it will be warmed up for minutes: then nodes run as they do on machines of their own, with the second
      *     compiler, which few cores profit from only afterwards
      */
-    NexusSystem(Comparison.Settings settings, Path dir, int addresses, CallMode carriage, boolean isPatient) {
+    NexusSystem(PeersOptions options, Path dir, int addresses, CallMode carriage, boolean isPatient) {
         this.holders = new Holders(addresses);
-        Map<String, String> environment = new HashMap<>(OwnCluster.segments(settings.segments()));
+        Map<String, String> environment = new HashMap<>(OwnCluster.segments(options.segments()));
         if (isPatient) {
             environment.put("NEXUS_COMPILER", "full");
         }
-        this.cluster = OwnCluster.start(NODES, dir, settings.basePort(), settings.launcher(), false, environment);
+        this.cluster = OwnCluster.start(NODES, dir, options.basePort(), options.launcher(), false, environment);
         try {
             this.fleet = Fleet.open(cluster.servers(), CONNECTIONS, carriage, TIMEOUT);
             BenchPools pools = new BenchPools(fleet, verdict);
-            int each = (addresses + settings.pools() - 1) / settings.pools();
-            List<PoolBook> books = pools.create(settings.pools(), each, each);
+            int each = (addresses + options.pools() - 1) / options.pools();
+            List<PoolBook> books = pools.create(options.pools(), each, each);
             this.calls = new SingleCalls(books, fleet.target("any", pools));
         } catch (RuntimeException e) {
             cluster.close();

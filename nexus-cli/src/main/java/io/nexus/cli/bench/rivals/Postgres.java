@@ -1,11 +1,16 @@
 package io.nexus.cli.bench.rivals;
 
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * PostgreSQL with the pool as a table, as RADIUS servers use it: take a row that nobody holds or is about to take (SKIP
@@ -24,12 +30,14 @@ final class Postgres implements Rival {
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final String ALLOCATE =
-            "UPDATE pool SET subscriber = $1 WHERE address = (SELECT address FROM pool WHERE subscriber IS NULL"
+            "UPDATE pool SET subscriber = ? WHERE address = (SELECT address FROM pool WHERE subscriber IS NULL"
                     + " LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING address";
-    private static final String LOOKUP = "SELECT address FROM pool WHERE subscriber = $1";
+    private static final String LOOKUP = "SELECT address FROM pool WHERE subscriber = ?";
 
     private final ServerProcess server;
-    private final List<PgConnection> connections = new ArrayList<>();
+    private final List<Connection> connections = new ArrayList<>();
+    private final List<PreparedStatement> allocateBySlot = new ArrayList<>();
+    private final List<PreparedStatement> lookupBySlot = new ArrayList<>();
     private final ThreadPoolExecutor threads;
     private final String version;
     private final Holders holders;
@@ -40,12 +48,7 @@ final class Postgres implements Rival {
         this.version = ServerProcess.run(
                         dir, List.of(initdb.resolveSibling("postgres").toString(), "--version"))
                 .replaceAll("postgres \\(PostgreSQL\\) ([0-9.]+).*", "PostgreSQL $1");
-        this.threads = new ThreadPoolExecutor(
-                inFlight, inFlight, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(inFlight), task -> {
-                    Thread thread = new Thread(task, "postgres-call");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        this.threads = Threads.daemons("postgres-call").fixedPool(inFlight, new LinkedBlockingQueue<>(inFlight));
         Path data = dir.resolve("data");
         boolean root = "root".equals(System.getProperty("user.name"));
         if (root) { // PostgreSQL refuses to run as root
@@ -76,7 +79,7 @@ final class Postgres implements Rival {
         try {
             server.awaitPort(port, Duration.ofSeconds(30));
             connect(port, inFlight, addresses);
-        } catch (IOException | RuntimeException e) {
+        } catch (SQLException | RuntimeException e) {
             close();
             throw new CommandException(ExitCode.FAILED, "PostgreSQL: " + e);
         }
@@ -91,29 +94,35 @@ final class Postgres implements Rival {
         return all;
     }
 
-    private void connect(int port, int inFlight, int addresses) throws IOException {
-        connections.add(first(port));
+    private void connect(int port, int inFlight, int addresses) throws SQLException {
+        PGSimpleDataSource source = new PGSimpleDataSource();
+        source.setUrl("jdbc:postgresql://127.0.0.1:" + port + "/postgres?sslmode=disable&gssEncMode=disable");
+        source.setUser(USER);
+        source.setPrepareThreshold(1); // Prepare each statement on the server when it is first used.
+        source.setStringType("unspecified"); // The server infers the column's type, so the plan needs no cast.
+        connections.add(connectWhenReady(source));
         for (int i = 1; i < inFlight; i++) {
-            connections.add(new PgConnection(port, USER));
+            connections.add(source.getConnection());
         }
-        PgConnection first = connections.get(0);
-        first.execute("CREATE TABLE pool (address integer PRIMARY KEY, subscriber text UNIQUE)");
-        first.execute("INSERT INTO pool SELECT n, NULL FROM generate_series(0, " + (addresses - 1) + ") n");
-        first.execute("CREATE INDEX free ON pool (address) WHERE subscriber IS NULL");
-        first.execute("VACUUM ANALYZE pool");
-        for (PgConnection connection : connections) {
-            connection.prepare("allocate", ALLOCATE);
-            connection.prepare("lookup", LOOKUP);
+        try (Statement setup = connections.get(0).createStatement()) {
+            setup.execute("CREATE TABLE pool (address integer PRIMARY KEY, subscriber text UNIQUE)");
+            setup.execute("INSERT INTO pool SELECT n, NULL FROM generate_series(0, " + (addresses - 1) + ") n");
+            setup.execute("CREATE INDEX free ON pool (address) WHERE subscriber IS NULL");
+            setup.execute("VACUUM ANALYZE pool");
+        }
+        for (Connection connection : connections) {
+            allocateBySlot.add(connection.prepareStatement(ALLOCATE));
+            lookupBySlot.add(connection.prepareStatement(LOOKUP));
         }
     }
 
-    /** It listens before it is ready. */
-    private static PgConnection first(int port) throws IOException {
+    /** Retries, because PostgreSQL listens on its port before it accepts sessions. */
+    private static Connection connectWhenReady(PGSimpleDataSource source) throws SQLException {
         long deadline = System.nanoTime() + START_NANOS;
         while (true) {
             try {
-                return new PgConnection(port, USER);
-            } catch (IOException e) {
+                return source.getConnection();
+            } catch (SQLException e) {
                 if (System.nanoTime() > deadline) {
                     throw e;
                 }
@@ -134,29 +143,37 @@ final class Postgres implements Rival {
 
     @Override
     public Job allocate() {
-        return holders.allocate((subscriber, ticket) -> call("allocate", subscriber, ticket));
+        return holders.allocate((subscriber, ticket) -> call(allocateBySlot, subscriber, ticket));
     }
 
     @Override
     public Job lookup() {
-        return holders.lookup((subscriber, ticket) -> call("lookup", subscriber, ticket));
+        return holders.lookup((subscriber, ticket) -> call(lookupBySlot, subscriber, ticket));
     }
 
-    private void call(String statement, int subscriber, Job.Ticket ticket) {
+    /** Runs the slot's statement in auto-commit mode, which takes one round trip. */
+    private void call(List<PreparedStatement> bySlot, int subscriber, Job.Ticket ticket) {
         threads.execute(() -> {
-            String answer;
+            boolean found;
             try {
-                answer = connections.get(ticket.slot()).query(statement, Holders.name(subscriber));
-            } catch (IOException e) {
+                found = returnsRow(bySlot.get(ticket.slot()), Holders.name(subscriber));
+            } catch (SQLException e) {
                 ticket.failed(0, "ERROR");
                 return;
             }
-            if (answer == null) {
-                ticket.failed(0, "NOTHING");
-            } else {
+            if (found) {
                 ticket.succeeded(0);
+            } else {
+                ticket.failed(0, "NOTHING");
             }
         });
+    }
+
+    private static boolean returnsRow(PreparedStatement statement, String subscriber) throws SQLException {
+        statement.setString(1, subscriber);
+        try (ResultSet rows = statement.executeQuery()) {
+            return rows.next();
+        }
     }
 
     @Override
@@ -167,7 +184,13 @@ final class Postgres implements Rival {
     @Override
     public void close() {
         threads.shutdown();
-        connections.forEach(PgConnection::close);
+        for (Connection connection : connections) {
+            try {
+                connection.abort(Runnable::run); // Unlike close, this does not wait for a statement in flight.
+            } catch (SQLException e) {
+                // The server is stopped next, which ends the connection too.
+            }
+        }
         server.close();
     }
 

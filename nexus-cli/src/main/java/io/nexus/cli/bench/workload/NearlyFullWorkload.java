@@ -2,6 +2,7 @@ package io.nexus.cli.bench.workload;
 
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.Pace;
+import io.nexus.cli.bench.load.Steps;
 import io.nexus.cli.bench.verify.PoolBook;
 import java.util.List;
 import java.util.Locale;

@@ -10,6 +10,7 @@ import io.nexus.cli.bench.load.LoadRun;
 import io.nexus.cli.bench.load.MachineTime;
 import io.nexus.cli.bench.load.NotedTicket;
 import io.nexus.cli.bench.load.Pace;
+import io.nexus.cli.bench.load.Steps;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.verify.PoolBook;
 import io.nexus.cli.common.CommandException;

@@ -3,6 +3,7 @@ package io.nexus.cli.bench.workload;
 import io.nexus.cli.bench.load.Bounds;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadResult;
+import io.nexus.cli.bench.load.Steps;
 import io.nexus.cli.bench.report.BenchReport;
 
 /** A gateway comes back and with it all its subscribers at once, each asking for what it has already. */

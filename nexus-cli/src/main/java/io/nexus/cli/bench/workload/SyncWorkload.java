@@ -4,6 +4,7 @@ import io.nexus.cli.bench.fleet.FleetNode;
 import io.nexus.cli.bench.load.Bounds;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.Pace;
+import io.nexus.cli.bench.load.Steps;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;

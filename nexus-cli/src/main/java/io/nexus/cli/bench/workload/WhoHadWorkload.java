@@ -4,6 +4,7 @@ import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.load.Job;
+import io.nexus.cli.bench.load.Steps;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.verify.PoolBook;
 import java.util.ArrayList;

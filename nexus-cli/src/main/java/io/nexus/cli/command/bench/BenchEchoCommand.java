@@ -1,6 +1,6 @@
 package io.nexus.cli.command.bench;
 
-import io.nexus.cli.bench.rivals.EchoService;
+import io.nexus.cli.bench.RivalBenchmarks;
 import io.nexus.cli.common.ExitCode;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -17,7 +17,7 @@ public final class BenchEchoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        EchoService.serve(port).awaitTermination();
+        RivalBenchmarks.load().serveEcho(port);
         return ExitCode.OK.code();
     }
 }

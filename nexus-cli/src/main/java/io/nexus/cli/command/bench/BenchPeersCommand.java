@@ -4,23 +4,18 @@ import static io.nexus.cli.command.bench.BenchCommand.millis;
 import static io.nexus.cli.command.bench.BenchCommand.require;
 
 import io.nexus.cli.bench.ProgressLine;
-import io.nexus.cli.bench.rivals.Comparison;
-import io.nexus.cli.bench.rivals.ComparisonReport;
+import io.nexus.cli.bench.RivalBenchmarks;
+import io.nexus.cli.bench.RivalBenchmarks.ComparedSystem;
+import io.nexus.cli.bench.RivalBenchmarks.PeersOptions;
 import io.nexus.cli.command.cluster.DemoCommand;
-import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Colors;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -38,7 +33,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description = "of ${COMPLETION-CANDIDATES}. Default: all of them")
-    List<Comparison.Systems> systems = List.of(Comparison.Systems.values());
+    List<ComparedSystem> systems = List.of(ComparedSystem.values());
 
     @Option(names = "--in-flight", paramLabel = "N", description = "calls at a time. Default: ${DEFAULT-VALUE}")
     int inFlight = 64;
@@ -87,11 +82,10 @@ public final class BenchPeersCommand implements Callable<Integer> {
         require(rounds >= 1 && rounds <= 99, "--rounds must be 1 to 99");
         require(pools >= 1 && pools <= 256, "--pools must be 1 to 256");
         require(segments >= 0 && segments <= 64, "--segments must be 1 to 64");
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-        ProgressLine progress = new ProgressLine(
-                Objects.requireNonNull(spec).commandLine().getErr(),
-                Colors.detect().on());
-        Comparison.Settings settings = new Comparison.Settings(
+        CommandLine command = Objects.requireNonNull(spec).commandLine();
+        RivalBenchmarks benchmarks = RivalBenchmarks.load();
+        PeersOptions options = new PeersOptions(
+                systems,
                 inFlight,
                 millis(warmupSeconds),
                 millis(durationSeconds),
@@ -100,66 +94,12 @@ public final class BenchPeersCommand implements Callable<Integer> {
                 pools,
                 segments,
                 DemoCommand.launcher(),
-                directory(),
-                basePort);
-        ComparisonReport report = compare(new Comparison(settings, progress), settings);
-        progress.clear();
-        report.table().print(out, Colors.detect());
-        report.notes().forEach(out::println);
-        removeIfEmpty(settings.dir(), out);
-        out.flush();
-        write(report);
+                basePort,
+                json);
+        benchmarks.comparePeers(
+                options,
+                command.getOut(),
+                new ProgressLine(command.getErr(), Colors.detect().on()));
         return ExitCode.OK.code();
-    }
-
-    private ComparisonReport compare(Comparison comparison, Comparison.Settings settings) throws InterruptedException {
-        List<Comparison.Row> rows = new ArrayList<>();
-        List<String> notes = new ArrayList<>();
-        for (Comparison.Systems system : systems) {
-            try {
-                rows.addAll(comparison.run(system));
-            } catch (CommandException e) {
-                if (system == Comparison.Systems.nexus || system == Comparison.Systems.nexus_streamed) {
-                    throw e;
-                }
-                notes.add(system + " is missing: " + e.getMessage());
-            }
-        }
-        rows.stream()
-                .filter(row -> row.allocate().failed() + row.lookup().failed() > 0)
-                .forEach(row -> notes.add(row.version() + " failed: "
-                        + row.allocate().failures() + " " + row.lookup().failures()));
-        return new ComparisonReport(settings, rows, notes);
-    }
-
-    private static void removeIfEmpty(Path dir, PrintWriter out) {
-        try {
-            Files.delete(dir);
-        } catch (DirectoryNotEmptyException e) {
-            out.println("logs of what failed are in " + dir);
-        } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "cannot remove " + dir + ": " + e);
-        }
-    }
-
-    private void write(ComparisonReport report) {
-        if (json != null) {
-            try {
-                Files.writeString(json, report.json() + "\n");
-            } catch (IOException e) {
-                throw new CommandException(ExitCode.FAILED, "cannot write " + json + ": " + e);
-            }
-        }
-    }
-
-    /** PostgreSQL's user must get through it. */
-    private static Path directory() {
-        try {
-            Path dir = Files.createTempDirectory("nexus-bench-peers");
-            Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
-            return dir;
-        } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "cannot make a directory: " + e);
-        }
     }
 }

@@ -15,15 +15,6 @@ import org.junit.jupiter.api.Test;
 /** What the drivers write and read on the wire. */
 class WireTest {
     @Test
-    void etcd_findsANumberAmongOtherFields() {
-        // header (1) = 2 bytes, succeeded (2) = true; and kvs (2) = 1 byte, count (4) = 300
-        assertThat(Etcd.number(new byte[] {0x0a, 2, 8, 1, 0x10, 1}, 2)).isEqualTo(1);
-        assertThat(Etcd.number(new byte[] {0x12, 1, 0, 0x20, (byte) 0xac, 2}, 4))
-                .isEqualTo(300);
-        assertThat(Etcd.number(new byte[] {0x0a, 0}, 2)).isZero();
-    }
-
-    @Test
     void redis_answersComeInTheOrderOfTheCommands() throws Exception {
         try (ServerSocket redis = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RespConnection connection = new RespConnection(redis.getLocalPort());

@@ -18,6 +18,7 @@ import io.nexus.cli.bench.load.Bounds;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.LoadRun;
 import io.nexus.cli.bench.load.Pace;
+import io.nexus.cli.bench.load.Steps;
 import io.nexus.cli.bench.verify.PoolBook;
 import io.nexus.cli.bench.verify.Verdict;
 import java.io.IOException;

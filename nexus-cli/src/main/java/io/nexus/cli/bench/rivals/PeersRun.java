@@ -1,0 +1,84 @@
+package io.nexus.cli.bench.rivals;
+
+import io.nexus.cli.bench.ProgressLine;
+import io.nexus.cli.bench.RivalBenchmarks.ComparedSystem;
+import io.nexus.cli.bench.RivalBenchmarks.PeersOptions;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.output.Colors;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@code nexus bench peers}. A rival that cannot run is reported in a note; a failure of Nexus ends the run. */
+public final class PeersRun {
+    private PeersRun() {}
+
+    public static void run(PeersOptions options, PrintWriter out, ProgressLine progress) throws InterruptedException {
+        Path dir = directory();
+        ComparisonReport report = compare(new Comparison(options, dir, progress), options);
+        progress.clear();
+        report.table().print(out, Colors.detect());
+        report.notes().forEach(out::println);
+        removeIfEmpty(dir, out);
+        out.flush();
+        write(report, options.json());
+    }
+
+    private static ComparisonReport compare(Comparison comparison, PeersOptions options) throws InterruptedException {
+        List<Comparison.Row> rows = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
+        for (ComparedSystem system : options.systems()) {
+            try {
+                rows.addAll(comparison.run(system));
+            } catch (CommandException e) {
+                if (system == ComparedSystem.nexus || system == ComparedSystem.nexus_streamed) {
+                    throw e;
+                }
+                notes.add(system + " is missing: " + e.getMessage());
+            }
+        }
+        rows.stream()
+                .filter(row -> row.allocate().failed() + row.lookup().failed() > 0)
+                .forEach(row -> notes.add(row.version() + " failed: "
+                        + row.allocate().failures() + " " + row.lookup().failures()));
+        return new ComparisonReport(options, rows, notes);
+    }
+
+    private static void removeIfEmpty(Path dir, PrintWriter out) {
+        try {
+            Files.delete(dir);
+        } catch (DirectoryNotEmptyException e) {
+            out.println("logs of what failed are in " + dir);
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.FAILED, "cannot remove " + dir + ": " + e);
+        }
+    }
+
+    private static void write(ComparisonReport report, @Nullable Path json) {
+        if (json != null) {
+            try {
+                Files.writeString(json, report.json() + "\n");
+            } catch (IOException e) {
+                throw new CommandException(ExitCode.FAILED, "cannot write " + json + ": " + e);
+            }
+        }
+    }
+
+    /** PostgreSQL's user must get through it. */
+    private static Path directory() {
+        try {
+            Path dir = Files.createTempDirectory("nexus-bench-peers");
+            Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
+            return dir;
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.FAILED, "cannot make a directory: " + e);
+        }
+    }
+}
