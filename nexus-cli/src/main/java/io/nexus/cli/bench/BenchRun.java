@@ -16,17 +16,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A workload against a cluster.
+ * Runs one workload against a cluster and returns its report.
  *
- * @param servers gRPC addresses
- * @param connections to each node
- * @param keep leave the pools in the cluster
- * @param cleanUp false: the cluster is thrown away, its pools need not be
+ * @param servers the nodes' gRPC addresses
+ * @param connections the number of connections to each node
+ * @param keep whether the user asked to leave the benchmark's pools in the cluster
+ * @param cleanUp false if the cluster is discarded after the run, which makes deleting its pools unnecessary
  */
 public record BenchRun(
         Workloads workload, Plan plan, List<String> servers, int connections, boolean keep, boolean cleanUp) {
 
-    /** @param nodeSwitch null: the nodes are not ours to stop */
+    /**
+     * @param nodeSwitch stops and starts nodes, or null if the benchmark did not start the cluster
+     */
     public BenchReport run(Watching watching, @Nullable NodeSwitch nodeSwitch) throws InterruptedException {
         try (Fleet fleet = Fleet.open(servers, connections, plan.carriage(), plan.timeout())) {
             BenchReport report = new BenchReport(

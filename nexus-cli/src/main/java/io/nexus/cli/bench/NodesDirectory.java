@@ -11,13 +11,16 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the nodes of one run have their data. It may be anybody's directory: only what the run made there is removed.
+ * The directory that holds the data of a benchmark's nodes. It may contain the user's own files, so only what the run
+ * created is removed.
  *
- * @param isNew the run made the directory itself
+ * @param isNew whether the run created the directory itself
  */
 record NodesDirectory(Path path, int nodes, boolean isNew) {
 
-    /** @param dir null: a temporary one */
+    /**
+     * Prepares {@code dir}, or a temporary directory if it is null. Refuses a directory that already holds node data.
+     */
     static NodesDirectory take(@Nullable Path dir, int nodes) {
         try {
             if (dir == null) {
@@ -26,13 +29,15 @@ record NodesDirectory(Path path, int nodes, boolean isNew) {
             Path absolute = dir.toAbsolutePath();
             for (int i = 1; i <= nodes; i++) {
                 if (Files.exists(DataDirectories.node(absolute, i))) {
-                    throw new CommandException(ExitCode.REFUSED, "there is a node's data in " + absolute + " already");
+                    throw new CommandException(
+                            ExitCode.REFUSED,
+                            "The directory " + absolute + " already contains a node's data. Choose another --dir.");
                 }
             }
             boolean isNew = !Files.exists(absolute);
             return new NodesDirectory(Files.createDirectories(absolute), nodes, isNew);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make a directory for the nodes", e);
+            throw new UncheckedIOException("Cannot create a directory for the nodes", e);
         }
     }
 
@@ -43,9 +48,9 @@ record NodesDirectory(Path path, int nodes, boolean isNew) {
                 Files.deleteIfExists(path);
             }
         } catch (DirectoryNotEmptyException e) {
-            return; // somebody else put something there meanwhile
+            return; // Another process added files in the meantime.
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot remove " + path, e);
+            throw new UncheckedIOException("Cannot remove " + path, e);
         }
     }
 }

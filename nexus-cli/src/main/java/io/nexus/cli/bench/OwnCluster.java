@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Node processes on loopback in a directory of their own, for one run. They end with this process, however it ends. */
+/**
+ * A cluster of node processes on the loopback interface, started for one benchmark run. A shutdown hook kills the nodes
+ * if this JVM exits first.
+ */
 public final class OwnCluster implements NodeSwitch, AutoCloseable {
     private static final Duration READY_MAX = Duration.ofSeconds(180);
 
@@ -28,14 +31,16 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
     /**
      * Starts the nodes and waits until they are ready.
      *
-     * @param dir null: a temporary one
-     * @param keep leave the directory where it is in the end
+     * @param dir the data directory, or null for a temporary one
+     * @param keep whether to keep the data when the cluster is closed
      */
     public static OwnCluster start(int size, @Nullable Path dir, int basePort, Path launcher, boolean keep) {
         return start(size, dir, basePort, launcher, keep, Map.of());
     }
 
-    /** @param environment of the nodes, beside this process' own */
+    /**
+     * @param environment variables that the nodes get in addition to those of this process
+     */
     public static OwnCluster start(
             int size, @Nullable Path dir, int basePort, Path launcher, boolean keep, Map<String, String> environment) {
         LocalCluster.requireFreePorts(size, basePort);
@@ -48,16 +53,12 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
             cluster.awaitReady(READY_MAX, text -> {});
             return own;
         } catch (RuntimeException e) {
-            cluster.nodes().forEach(NodeProcess::kill); // the logs stay for whoever wants to know why
+            cluster.nodes().forEach(NodeProcess::kill); // Keep the logs for diagnosis.
             throw e;
         }
     }
 
-    /**
-     * For the environment of the nodes.
-     *
-     * @param count 0: as many as a node has that was told nothing
-     */
+    /** Returns the environment variables that set the number of segments. A count of 0 keeps the nodes' default. */
     public static Map<String, String> segments(int count) {
         return count == 0 ? Map.of() : Map.of("NEXUS_SEGMENTS", Integer.toString(count));
     }
@@ -66,7 +67,7 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
         return cluster.servers();
     }
 
-    /** Of all its processes so far. */
+    /** Returns the CPU time that the running node processes have used. */
     public double cpuSeconds() {
         return cluster.nodes().stream()
                 .flatMap(node -> node.handle().stream())
@@ -85,7 +86,7 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
         cluster.node(name).start();
     }
 
-    /** Ends the nodes and removes their data, and nothing else. */
+    /** Stops the nodes. Their data is removed unless it is to be kept or a node did not stop cleanly. */
     @Override
     public void close() {
         boolean orderly = cluster.stop();

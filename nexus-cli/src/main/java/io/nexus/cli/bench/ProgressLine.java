@@ -5,7 +5,10 @@ import io.nexus.cli.bench.workload.Watching;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** What happens now: one line redrawn on a terminal, a line every few seconds elsewhere. One thread. */
+/**
+ * Shows the progress of a run. On a terminal it redraws one line; elsewhere it prints a line every few seconds. Not
+ * thread-safe.
+ */
 public final class ProgressLine implements Watching {
     private static final int EVERY = 5;
 
@@ -39,7 +42,7 @@ public final class ProgressLine implements Watching {
                 ++ticks % EVERY == 0);
     }
 
-    /** Makes room for what is printed next. */
+    /** Erases the progress line, so that other output can follow. */
     public void clear() {
         if (terminal) {
             out.print("\r\u001b[K");

@@ -1,6 +1,6 @@
 /**
- * The measuring instrument, {@code nexus bench}: runs a workload against a cluster that exists or that it brings along,
- * holds every answer to the promises, and reports. A run is driven by one thread; calls end on network threads.
+ * Implements {@code nexus bench}, which runs a workload against an existing or a temporary cluster, verifies every
+ * response and reports the results. One thread drives a run; calls complete on network threads.
  */
 @NullMarked
 package io.nexus.cli.bench;

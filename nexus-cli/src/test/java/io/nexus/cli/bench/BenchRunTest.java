@@ -88,7 +88,7 @@ class BenchRunTest {
         assertThat(report.verdict().answers()).isPositive();
         assertThat(report.verdict().first()).isEmpty();
         assertThat(report.notes())
-                .noneMatch(note -> note.contains("subscribers are back")); // others are of the machine
+                .noneMatch(note -> note.contains("subscribers reconnected")); // others are of the machine
         assertThat(pools()).isEmpty();
         assertThat(report.phases().get(0).cpuSeconds()).containsKeys("n1", "client");
     }

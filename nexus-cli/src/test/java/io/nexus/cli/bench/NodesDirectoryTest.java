@@ -51,7 +51,7 @@ class NodesDirectoryTest {
         Files.createDirectory(dir.resolve("n2"));
         assertThatThrownBy(() -> NodesDirectory.take(dir, 2))
                 .isInstanceOf(CommandException.class)
-                .hasMessageContaining("there is a node's data");
+                .hasMessageContaining("already contains a node's data");
     }
 
     private static void run(NodesDirectory nodes) throws IOException {

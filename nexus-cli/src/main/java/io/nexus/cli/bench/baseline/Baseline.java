@@ -16,21 +16,23 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Ratios as they were at some time.
+ * The stored ratios that {@code bench check} compares against, and their JSON file format.
  *
- * @param note where they come from, for those who read the file
+ * @param note a description of where and how the ratios were measured
  */
 public record Baseline(String note, Map<Ratio, Entry> ratios) {
     public static final String SCHEMA = "nexus-bench-baseline/1";
 
-    /** @param tolerance share of the value by which a later one may be worse */
+    /**
+     * @param tolerance the fraction of {@code value} by which a later measurement may be worse
+     */
     public record Entry(double value, double tolerance) {}
 
     public Baseline {
         ratios = Map.copyOf(ratios);
     }
 
-    /** @return one without ratios if there is no such file */
+    /** Reads a baseline file. A file that does not exist yields a baseline without ratios. */
     public static Baseline read(Path file) {
         if (!Files.exists(file)) {
             return new Baseline("", Map.of());
@@ -38,7 +40,8 @@ public record Baseline(String note, Map<Ratio, Entry> ratios) {
         try {
             JsonNode root = new ObjectMapper().readTree(file.toFile());
             if (!SCHEMA.equals(root.path("schema").asText())) {
-                throw new CommandException(ExitCode.USAGE, file + " is not a " + SCHEMA);
+                throw new CommandException(
+                        ExitCode.USAGE, file + " is not a baseline file: its schema must be " + SCHEMA + ".");
             }
             Map<Ratio, Entry> ratios = new EnumMap<>(Ratio.class);
             for (Ratio ratio : Ratio.all()) {
@@ -53,11 +56,11 @@ public record Baseline(String note, Map<Ratio, Entry> ratios) {
             }
             return new Baseline(root.path("note").asText(), ratios);
         } catch (IOException e) {
-            throw new CommandException(ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage());
+            throw new CommandException(ExitCode.USAGE, "Cannot read " + file + ": " + e.getMessage());
         }
     }
 
-    /** The same tolerances around what was measured. */
+    /** Returns a baseline with the measured values and this baseline's tolerances. */
     public Baseline with(String newNote, Map<Ratio, Double> measured) {
         Map<Ratio, Entry> fresh = new EnumMap<>(Ratio.class);
         measured.forEach((ratio, value) -> {

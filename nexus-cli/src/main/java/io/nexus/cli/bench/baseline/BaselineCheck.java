@@ -39,9 +39,9 @@ public final class BaselineCheck {
         return regressed ? ExitCode.FAILED : ExitCode.OK;
     }
 
-    /** @return true if a ratio is worse than it may be */
+    /** Prints the table and returns whether any ratio is outside its tolerance. */
     private static boolean show(Map<Ratio, Double> measured, Baseline baseline, PrintWriter out) {
-        Table table = new Table("RATIO", "MEASURED", "BASELINE", "TOLERANCE", "", "MEANS");
+        Table table = new Table("RATIO", "MEASURED", "BASELINE", "TOLERANCE", "", "MEANING");
         boolean worse = false;
         for (Ratio ratio : Ratio.all()) {
             double value = measured.getOrDefault(ratio, Double.NaN);
@@ -64,7 +64,7 @@ public final class BaselineCheck {
         try {
             Files.writeString(file, baseline.json() + "\n");
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "cannot write " + file + ": " + e);
+            throw new CommandException(ExitCode.FAILED, "Cannot write " + file + ": " + e);
         }
     }
 }

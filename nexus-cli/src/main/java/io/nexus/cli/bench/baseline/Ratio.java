@@ -2,22 +2,22 @@ package io.nexus.cli.bench.baseline;
 
 import java.util.List;
 
-/** The ratios that are watched. */
+/** The performance ratios that {@code bench check} tracks. The constants' names are the keys in the baseline file. */
 public enum Ratio {
-    allocate_of_echo(Better.HIGHER, 0.3, "allocations per second, of what a bare gRPC echo does"),
-    lookup_of_echo(Better.HIGHER, 0.3, "lookups by subscriber per second, of what a bare gRPC echo does"),
-    address_of_lookup(Better.HIGHER, 0.3, "lookups by address, of lookups by subscriber"),
-    miss_of_lookup(Better.HIGHER, 0.4, "lookups that find nothing, of lookups that find"),
-    mixed_of_echo(Better.HIGHER, 0.3, "95 % lookups and 5 % allocations, of what a bare gRPC echo does"),
-    storm_of_allocate(Better.HIGHER, 0.4, "repeated allocations per second, of new ones"),
-    allocate_cpu_of_echo(Better.LOWER, 0.3, "CPU time of all nodes for an allocation, of the echo's server for a call"),
-    lookup_cpu_of_echo(Better.LOWER, 0.3, "CPU time of all nodes for a lookup, of the echo's server for a call"),
-    full_p50(Better.LOWER, 0.5, "p50 of an allocation in a pool that is 99.9 % full, of one that is 10 % full"),
-    full_p99(Better.LOWER, 1.0, "p99 of the same"),
+    allocate_of_echo(Better.HIGHER, 0.3, "allocation throughput / gRPC echo throughput"),
+    lookup_of_echo(Better.HIGHER, 0.3, "subscriber lookup throughput / gRPC echo throughput"),
+    address_of_lookup(Better.HIGHER, 0.3, "address lookup throughput / subscriber lookup throughput"),
+    miss_of_lookup(Better.HIGHER, 0.4, "throughput of lookup misses / throughput of hits"),
+    mixed_of_echo(Better.HIGHER, 0.3, "throughput with 95 % lookups and 5 % allocations / gRPC echo throughput"),
+    storm_of_allocate(Better.HIGHER, 0.4, "throughput of repeated allocations / throughput of new ones"),
+    allocate_cpu_of_echo(Better.LOWER, 0.3, "CPU time of all nodes per allocation / echo server CPU time per call"),
+    lookup_cpu_of_echo(Better.LOWER, 0.3, "CPU time of all nodes per lookup / echo server CPU time per call"),
+    full_p50(Better.LOWER, 0.5, "p50 allocation latency at 99.9 % utilization / at 10 %"),
+    full_p99(Better.LOWER, 1.0, "p99 allocation latency at 99.9 % utilization / at 10 %"),
     visible_p50_of_allocate(
-            Better.LOWER, 0.5, "from an acknowledgement until the slowest node sees it, of the allocation");
+            Better.LOWER, 0.5, "p50 time until a write is visible on the slowest node / p50 allocation latency");
 
-    /** In which direction it should go. */
+    /** The direction in which a ratio improves. */
     public enum Better {
         HIGHER,
         LOWER
@@ -37,7 +37,7 @@ public enum Ratio {
         return better;
     }
 
-    /** Share of the baseline by which it may be worse, unless the baseline says otherwise. */
+    /** Returns the default fraction by which a measurement may be worse than the baseline. The file can override it. */
     public double tolerance() {
         return tolerance;
     }
@@ -46,7 +46,7 @@ public enum Ratio {
         return meaning;
     }
 
-    /** True if it is worse than allowed. */
+    /** Returns whether {@code measured} is worse than {@code base} by more than the fraction {@code allowed}. */
     public boolean worse(double measured, double base, double allowed) {
         return better == Better.HIGHER ? measured < base * (1 - allowed) : measured > base * (1 + allowed);
     }

@@ -26,7 +26,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Measures all ratios: three nodes of its own first, then a bare echo, when this process is warm. At most ten minutes. */
+/**
+ * Measures every {@link Ratio} within ten minutes. It benchmarks a temporary three-node cluster first and the gRPC echo
+ * server last, when the JIT compiler has warmed up this client.
+ */
 public final class RatioRun {
     private static final int NODES = 3;
     private static final int IN_FLIGHT = 64;
@@ -40,7 +43,9 @@ public final class RatioRun {
     private final Watching watching;
     private final Map<Ratio, Double> ratios = new EnumMap<>(Ratio.class);
 
-    /** @param scale 1: times that mean something; less: shorter, to see that it works */
+    /**
+     * @param scale a factor for all durations: 1 gives meaningful results, and less gives a smoke test
+     */
     public RatioRun(Path launcher, int basePort, double scale, Watching watching) {
         this.launcher = launcher;
         this.basePort = basePort;
@@ -48,7 +53,7 @@ public final class RatioRun {
         this.watching = watching;
     }
 
-    /** Calls in a second, and the server's CPU time for each. */
+    /** The throughput, and the servers' CPU time per call. */
     private record Speed(double perSecond, double cpuMicros) {}
 
     public Map<Ratio, Double> run() throws InterruptedException {

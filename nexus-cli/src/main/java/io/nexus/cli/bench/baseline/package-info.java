@@ -1,6 +1,6 @@
 /**
- * Ratios that must not get worse: measured in one run on one machine, so that they mean something on another, and compared
- * with those that are kept in the repository. One thread.
+ * Detects performance regressions. Both terms of a ratio are measured in one run on one machine, so the result can be
+ * compared with the baseline in the repository, which comes from other hardware. A check runs on one thread.
  */
 @NullMarked
 package io.nexus.cli.bench.baseline;

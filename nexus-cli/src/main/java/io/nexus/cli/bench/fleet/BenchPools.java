@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntPredicate;
 
-/** Fresh pools in an address space of their own, with a book for each. */
+/**
+ * Creates and deletes the pools of one run. They share a new address space, so they cannot overlap the cluster's real
+ * pools, and each has a {@link PoolBook} that checks the responses.
+ */
 public final class BenchPools {
     private static final long BASE = 10L << 24;
     private static final int UNITS_MAX = 1 << 24;
     private static final int UNITS_MIN = 256;
-    /** Network, broadcast and gateway. */
+    /** The network, broadcast and default gateway addresses. */
     private static final int RESERVED = 3;
 
     private final Fleet fleet;
@@ -37,10 +40,10 @@ public final class BenchPools {
     }
 
     /**
-     * Pools spread over the segments as evenly as some tries can do it.
+     * Creates pools and spreads them evenly over the segments, as far as a limited number of attempts allows.
      *
-     * @param addressesEach at least so many can be given out
-     * @param subscribersEach so many may ask
+     * @param addressesEach the minimum number of allocatable addresses per pool
+     * @param subscribersEach the number of distinct subscribers that may use each pool
      */
     public List<PoolBook> create(int count, long addressesEach, long subscribersEach) {
         int segments = Math.max(1, fleet.status().getSegmentsCount() - 1);
@@ -58,20 +61,23 @@ public final class BenchPools {
         return made;
     }
 
-    /** A pool in the segment of another one. */
+    /** Creates a pool in the same segment as {@code other}. */
     public PoolBook createBeside(PoolBook other, long subscribers) {
         int wanted = pool(other).getSegment();
         return createWhere(subscribers, subscribers, segment -> segment == wanted);
     }
 
-    /** A pool's segment follows from its id: other ids are tried until one fits, or too many were. */
+    /**
+     * A pool's id determines its segment, so this tries new ids until the segment fits, and gives up after 60 retries.
+     */
     private PoolBook createWhere(long addresses, long subscribers, IntPredicate fits) {
         int units = units(addresses);
-        long base = (nextBase + units - 1) & -units; // a CIDR begins at a multiple of its size
+        long base = (nextBase + units - 1) & -units; // A CIDR block starts at a multiple of its size.
         nextBase = base + units;
         if (nextBase - BASE > UNITS_MAX) {
             throw new CommandException(
-                    ExitCode.USAGE, "more than 16 million addresses; use a smaller --count or fewer --pools");
+                    ExitCode.USAGE,
+                    "The run needs more than 16 million addresses. Use a smaller --count or fewer --pools.");
         }
         for (int tries = 0; ; tries++) {
             Pool pool = createOne("bench-" + run + "-" + tried++, base, units);
@@ -104,7 +110,10 @@ public final class BenchPools {
 
     static int units(long subscribers) {
         if (subscribers < 1 || subscribers > UNITS_MAX - RESERVED) {
-            throw new CommandException(ExitCode.USAGE, subscribers + " subscribers do not fit a pool of the bench");
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "A benchmark pool must have 1 to " + (UNITS_MAX - RESERVED) + " addresses, but the run needs "
+                            + subscribers + ". Adjust --count or --subscribers.");
         }
         return Math.max(UNITS_MIN, Integer.highestOneBit((int) subscribers + RESERVED - 1) << 1);
     }
@@ -113,33 +122,33 @@ public final class BenchPools {
         return List.copyOf(books);
     }
 
-    /** As it was when it was created. */
+    /** Returns the pool as it was at its creation. */
     public Pool pool(PoolBook book) {
         Pool pool = pools.get(book.pool());
         if (pool == null) {
-            throw new IllegalArgumentException("not made here: " + book.pool());
+            throw new IllegalArgumentException("This run did not create pool " + book.pool());
         }
         return pool;
     }
 
-    /** Node id of the owner now. */
+    /** Returns the node id of the current leader of the pool's segment. */
     public String owner(PoolBook book) {
         return now(book).getOwner();
     }
 
-    /** As the cluster says now. */
+    /** Fetches the pool's current state from the cluster. */
     public Pool now(PoolBook book) {
         return Fleet.answered(() -> fleet.admin().getPool(book.pool()).join());
     }
 
-    /** Deletes the pools, whose allocations must have been released. @return the names of those that stay, and why */
+    /** Deletes the pools, whose allocations must have been released. Returns a note for each pool that remains. */
     public List<String> delete() {
         List<String> left = new ArrayList<>();
         for (PoolBook book : books) {
             try {
                 Fleet.answered(() -> fleet.admin().deletePool(book.pool()).join());
             } catch (NexusClientException e) {
-                left.add(book.pool() + " stays: " + e.getMessage());
+                left.add("Pool " + book.pool() + " could not be deleted: " + e.getMessage());
             }
         }
         return left;

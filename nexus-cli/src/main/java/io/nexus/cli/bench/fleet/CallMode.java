@@ -4,14 +4,14 @@ import io.grpc.Channel;
 import java.time.Duration;
 import java.util.List;
 
-/** How measured calls travel. */
+/** The transport of measured calls. The constants' names are the values of {@code --calls}. */
 public enum CallMode {
-    /** One gRPC call for each. */
+    /** One gRPC call per request. */
     unary,
-    /** Many on one stream, in batches as large as the load makes them. */
+    /** Requests share a stream and are batched as the load allows. */
     streamed;
 
-    /** Calls over these connections, which whoever opened them closes. */
+    /** Returns calls that use the given connections. The caller remains responsible for closing them. */
     Calls over(List<? extends Channel> connections, Duration timeout) {
         return this == unary ? new UnaryCalls(connections, timeout) : new StreamedCalls(connections, timeout);
     }

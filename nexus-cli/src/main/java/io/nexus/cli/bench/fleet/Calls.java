@@ -14,10 +14,12 @@ import io.nexus.api.v1.WhoHadResponse;
 import java.util.function.Consumer;
 
 /**
- * How requests travel: to one node, in one attempt, so that what is measured is what the node did; but for the client
- * library, which is measured as it is. Never blocks and never throws; exactly one of the two consumers is called once, on a
- * network thread or before the method returns. Workloads know only this, so that another way to carry the same calls is
- * another implementation of it.
+ * Sends the requests of a workload, independent of the transport. A request goes to one node and is not retried, so the
+ * measurement shows what that node did. The exception is {@link LibraryCalls}, which measures the client library with
+ * its routing and retries.
+ *
+ * <p>The methods never block or throw. Exactly one of the two callbacks runs once, on a network thread or before the
+ * method returns.
  */
 public interface Calls {
     void allocate(AllocateRequest request, Consumer<AllocateResponse> onAnswer, Consumer<Throwable> onFailure);
@@ -30,6 +32,6 @@ public interface Calls {
 
     void lookupByIp(LookupByIPRequest request, Consumer<LookupResponse> onAnswer, Consumer<Throwable> onFailure);
 
-    /** Travels on its own, however the others do. */
+    /** Always uses a unary call, whatever the transport of the other methods. */
     void whoHad(WhoHadRequest request, Consumer<WhoHadResponse> onAnswer, Consumer<Throwable> onFailure);
 }

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** CPU seconds that the nodes and this process have used so far. Blocks for some milliseconds. */
+/** Reads the CPU time of this process and, from their metrics, of the nodes. A reading blocks for some milliseconds. */
 public final class CpuClock {
-    /** Under which this process is listed. */
+    /** The name under which a reading lists this process. */
     public static final String CLIENT = "client";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -29,7 +29,7 @@ public final class CpuClock {
         this.nodes = List.copyOf(nodes);
     }
 
-    /** By the node's name, this process last; nodes that do not answer are left out. */
+    /** Returns CPU seconds by node name, with this process last. Nodes that do not respond are omitted. */
     public Map<String, Double> read() {
         Map<String, Double> seconds = new LinkedHashMap<>();
         for (FleetNode node : nodes) {
@@ -39,12 +39,12 @@ public final class CpuClock {
         return seconds;
     }
 
-    /** What was used between two readings, by those who are in both. */
+    /** Returns the CPU seconds used between two readings, for the processes that appear in both. */
     public static Map<String, Double> between(Map<String, Double> before, Map<String, Double> after) {
         Map<String, Double> used = new LinkedHashMap<>();
         after.forEach((name, seconds) -> {
             Double earlier = before.get(name);
-            if (earlier != null && seconds >= earlier) { // less: the node was restarted
+            if (earlier != null && seconds >= earlier) { // A lower value means that the node restarted.
                 used.put(name, seconds - earlier);
             }
         });

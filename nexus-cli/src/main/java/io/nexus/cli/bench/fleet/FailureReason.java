@@ -2,11 +2,11 @@ package io.nexus.cli.bench.fleet;
 
 import io.nexus.api.client.call.Failure;
 
-/** Why a call failed, in one word of a small set. */
+/** Maps a failed call to a short label, by which the report counts failures. */
 public final class FailureReason {
     private FailureReason() {}
 
-    /** The node's reason of {@code docs/reference/errors.md} where it said one, else the gRPC status. */
+    /** Returns the node's error reason (see {@code docs/reference/errors.md}), or else the gRPC status code. */
     public static String of(Throwable failure) {
         Failure told = Failure.of(failure, true);
         return told.reason().isEmpty() ? told.code().name() : told.reason();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/** The nodes and the connections to them. Thread-safe after opening. */
+/** The nodes of the cluster under test and the connections to them. Thread-safe once {@link #open} has returned. */
 public final class Fleet implements AutoCloseable {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
     private static final int ANSWER_BYTES_MAX = 16 << 20;
@@ -40,12 +40,13 @@ public final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Asks the cluster who is in it, and opens connections to all of them.
+     * Fetches the cluster's membership and connects to every node.
      *
-     * @param servers where to ask. More than one: these are the servers that "any" goes round; one: all that it knows
-     * @param connectionsEach to each node
-     * @param carriage of the measured calls
-     * @param timeout of each measured call
+     * @param servers the addresses to contact. If there are several, the target "any" rotates over these nodes only;
+     *     with one address it rotates over all members.
+     * @param connectionsEach the number of connections to each node
+     * @param carriage the transport of the measured calls
+     * @param timeout the timeout of each measured call
      */
     public static Fleet open(List<String> servers, int connectionsEach, CallMode carriage, Duration timeout) {
         NexusClient admin = new NexusClient(servers, ADMIN_TIMEOUT);
@@ -74,7 +75,7 @@ public final class Fleet implements AutoCloseable {
         return fleet;
     }
 
-    /** The one node there is, at the address by which it was reached. */
+    /** Describes a single-node cluster, using the address at which the node was reached. */
     private static FleetNode only(List<FleetNode> nodes, StatusResponse status, String server) {
         return nodes.isEmpty()
                 ? new FleetNode(status.getNodeId(), "n1", server, "")
@@ -85,7 +86,7 @@ public final class Fleet implements AutoCloseable {
                         nodes.get(0).http());
     }
 
-    /** A connection of its own, whose callbacks run on the network thread. */
+    /** Opens a separate connection whose callbacks run on the network thread. */
     public static ManagedChannel connect(String server) {
         return ManagedChannelBuilder.forTarget("dns:///" + server)
                 .usePlaintext()
@@ -94,7 +95,7 @@ public final class Fleet implements AutoCloseable {
                 .build();
     }
 
-    /** As the node that was asked first saw the cluster when this was opened. */
+    /** Returns the cluster's status at the time of {@link #open}. */
     public StatusResponse status() {
         return status;
     }
@@ -109,24 +110,28 @@ public final class Fleet implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> new CommandException(
                         ExitCode.USAGE,
-                        "no node " + idOrName + "; there are "
-                                + nodes.stream().map(FleetNode::name).toList()));
+                        "The cluster has no node " + idOrName + ". Its nodes are "
+                                + nodes.stream().map(FleetNode::name).toList() + "."));
     }
 
     public Calls calls(FleetNode node) {
         Calls found = calls.get(node.id());
         if (found == null) {
-            throw new IllegalArgumentException("not connected to " + node);
+            throw new IllegalArgumentException("There is no connection to " + node);
         }
         return found;
     }
 
-    /** For what is not measured: with retries, and futures that fail with the client's exception. */
+    /**
+     * Returns the client for calls that are not measured. It retries, and fails with the client library's exceptions.
+     */
     public NexusClient admin() {
         return admin;
     }
 
-    /** Where the calls of a run go. */
+    /**
+     * Resolves a {@code --target} value: any (round robin), owner (the segment leader), client (the library) or a node.
+     */
     public Target target(String name, BenchPools pools) {
         if (name.equals("any")) {
             List<Calls> all = entrances.stream().map(this::calls).toList();
@@ -142,14 +147,16 @@ public final class Fleet implements AutoCloseable {
         return (pool, number) -> one;
     }
 
-    /** Picks the node for a call. */
+    /** Chooses the node for each call. */
     @FunctionalInterface
     public interface Target {
-        /** @param pool place of the pool among those of the run */
+        /**
+         * @param pool the index of the pool among those of the run
+         */
         Calls of(int pool, long number);
     }
 
-    /** Waits for an answer of the admin client; a failure is the client's exception. */
+    /** Runs a blocking call of the admin client and unwraps the {@link CompletionException} of a failure. */
     public static <R> R answered(java.util.function.Supplier<R> call) {
         try {
             return call.get();

@@ -3,7 +3,7 @@ package io.nexus.cli.bench.fleet;
 /**
  * One node of the cluster under test.
  *
- * @param grpc {@code host:port}
- * @param http {@code host:port}; empty if it does not tell
+ * @param grpc the gRPC address as {@code host:port}
+ * @param http the HTTP address as {@code host:port}, or empty if the node reports none
  */
 public record FleetNode(String id, String name, String grpc, String http) {}

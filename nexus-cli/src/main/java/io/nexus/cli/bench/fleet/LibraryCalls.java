@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Through the client library, as a gateway asks: it goes to the owner of each pool by itself, and tries again where that is
- * safe, within the time of the call. Thread-safe.
+ * Sends calls through the client library, as a BNG would. The library routes each call to the leader of the pool's
+ * segment and, where that is safe, retries within the call's timeout. Thread-safe.
  */
 final class LibraryCalls implements Calls, AutoCloseable {
     private static final int UNDER_WAY_MAX = 100_000;

@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a unary call: its one answer, or why there is none. */
+/** Passes the single response of a unary call, or its failure, to a callback. */
 public final class OneAnswer<R> implements StreamObserver<R> {
     private final Consumer<R> onAnswer;
     private final Consumer<Throwable> onFailure;
@@ -29,7 +29,7 @@ public final class OneAnswer<R> implements StreamObserver<R> {
     public void onCompleted() {
         R given = answer;
         if (given == null) {
-            onFailure.accept(new IllegalStateException("completed without an answer"));
+            onFailure.accept(new IllegalStateException("The call completed without a response"));
         } else {
             onAnswer.accept(given);
         }

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Many requests on one stream for each of the node's connections, in turn. Thread-safe. */
+/** Sends requests round robin over one stream per connection to a node. Thread-safe. */
 public final class StreamedCalls implements Calls {
     private static final int OPEN_MAX = 100_000;
 
@@ -33,7 +33,9 @@ public final class StreamedCalls implements Calls {
     private final long timeoutNanos;
     private final AtomicInteger next = new AtomicInteger();
 
-    /** @param connections not owned: whoever opened them closes them, and with them the streams */
+    /**
+     * @param connections owned by the caller; closing them also ends the streams
+     */
     public StreamedCalls(List<? extends Channel> connections, Duration timeout) {
         this.streams = connections.stream()
                 .map(connection -> new NodeStream(connection, OPEN_MAX))
@@ -97,7 +99,7 @@ public final class StreamedCalls implements Calls {
                 System.nanoTime() + timeoutNanos);
         if (!taken) {
             onFailure.accept(Status.RESOURCE_EXHAUSTED
-                    .withDescription("this client has too many calls open")
+                    .withDescription("The benchmark client has too many calls in flight")
                     .asRuntimeException());
         }
     }

@@ -23,13 +23,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** One gRPC call for each request, over the node's connections in turn. Thread-safe. */
+/** Sends each request as a unary gRPC call, round robin over the connections to a node. Thread-safe. */
 public final class UnaryCalls implements Calls {
     private final List<? extends Channel> connections;
     private final long timeoutNanos;
     private final AtomicInteger next = new AtomicInteger();
 
-    /** @param connections not owned: whoever opened them closes them */
+    /**
+     * @param connections owned and closed by the caller
+     */
     public UnaryCalls(List<? extends Channel> connections, Duration timeout) {
         this.connections = List.copyOf(connections);
         this.timeoutNanos = timeout.toNanos();
@@ -66,7 +68,7 @@ public final class UnaryCalls implements Calls {
         call(HistoryServiceGrpc.getWhoHadMethod(), request, onAnswer, onFailure);
     }
 
-    /** Any unary method of any service. */
+    /** Calls a unary method of any service. */
     public <Q, R> void call(
             MethodDescriptor<Q, R> method, Q request, Consumer<R> onAnswer, Consumer<Throwable> onFailure) {
         Channel connection = connections.get(Math.floorMod(next.getAndIncrement(), connections.size()));

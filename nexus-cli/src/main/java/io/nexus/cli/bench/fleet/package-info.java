@@ -1,6 +1,6 @@
 /**
- * The cluster under test as the bench reaches it: its nodes, raw connections to them, the pools made for a run, and what
- * the nodes say of their CPU time. Calls may be started on any thread; answers come on network threads.
+ * The benchmark's access to the cluster under test: its nodes, the connections to them, the pools created for a run and
+ * the nodes' CPU time. Any thread may start a call; responses arrive on network threads.
  */
 @NullMarked
 package io.nexus.cli.bench.fleet;

@@ -3,18 +3,20 @@ package io.nexus.cli.bench.load;
 import java.time.Duration;
 
 /**
- * Where a run ends, whichever comes first.
+ * The limits of a load run, which ends when it reaches either the time or the count.
  *
- * @param time after which no call is started
- * @param count calls at most
- * @param drain how long the calls in flight are waited for then
+ * @param time the time after which no more calls start
+ * @param count the maximum number of calls
+ * @param drain the maximum time to wait for the calls in flight after that
  */
 public record Bounds(Duration time, long count, Duration drain) {
     private static final Duration TIME_MAX = Duration.ofHours(24);
 
     public Bounds {
         if (time.isNegative() || time.isZero() || time.compareTo(TIME_MAX) > 0 || count < 1) {
-            throw new IllegalArgumentException("bounds of " + time + " and " + count + " calls");
+            throw new IllegalArgumentException(
+                    "A run needs a positive duration of at most 24 hours and at least one call, but got " + time
+                            + " and " + count);
         }
     }
 }

@@ -3,7 +3,10 @@ package io.nexus.cli.bench.load;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** As many slots as calls in flight; each starts its next call when one has ended, on the thread that ended it. */
+/**
+ * Drives a closed loop. There is one slot per call in flight, and the thread that completes a slot's call starts its
+ * next one.
+ */
 final class ClosedStarter implements LoadRun.Starter {
     private final LoadRun run;
     private final AtomicLong next = new AtomicLong();
@@ -51,7 +54,10 @@ final class ClosedStarter implements LoadRun.Starter {
             this.slot = slot;
         }
 
-        /** Starts calls as long as they end before their start returns: a loop, so that the stack does not grow. */
+        /**
+         * Starts the slot's next call. Calls that complete synchronously are handled in a loop, so the stack cannot
+         * grow.
+         */
         void advance() {
             do {
                 number = stopped ? Long.MAX_VALUE : next.getAndIncrement();

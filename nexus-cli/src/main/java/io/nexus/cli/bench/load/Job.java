@@ -2,29 +2,33 @@ package io.nexus.cli.bench.load;
 
 import java.util.List;
 
-/** What is done again and again. Called by several threads at once. */
+/** The operation that a load run repeats. Several threads call it concurrently. */
 public interface Job {
-    /** Names of the kinds of calls, for the report; a ticket is ended with a place in this list. */
+    /** Returns the report's names for the kinds of calls. A ticket is completed with an index into this list. */
     List<String> kinds();
 
     /**
-     * Starts one call and returns at once; the ticket must be ended exactly once, on any thread, also before this
-     * returns. Must not throw.
+     * Starts one call without blocking, and must not throw. The job must complete the ticket exactly once, on any
+     * thread, possibly before this method returns.
      */
     void start(Ticket ticket);
 
-    /** One call under way. */
+    /** The handle through which a job reports the outcome of one call in flight. */
     interface Ticket {
-        /** From 0, each number once in a run. */
+        /** Returns the call's sequence number, which starts at 0 and is unique within the run. */
         long number();
 
-        /** Which of the calls in flight this is: no two calls with the same slot are in flight at once. */
+        /** Returns the call's concurrency slot. No two calls in flight have the same slot. */
         int slot();
 
-        /** @param kind place in {@link Job#kinds} */
+        /**
+         * @param kind an index into {@link Job#kinds}
+         */
         void succeeded(int kind);
 
-        /** @param reason short and from a small set: failures are counted by it */
+        /**
+         * @param reason a short label from a small set, by which failures are counted
+         */
         void failed(int kind, String reason);
     }
 }

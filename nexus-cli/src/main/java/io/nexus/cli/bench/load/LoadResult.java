@@ -5,18 +5,19 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a run measured.
+ * The measurements of one load run.
  *
- * @param seconds from the first start to the last answer
- * @param failures by reason
- * @param notStarted calls of an open loop that were due and never started: the percentiles are at least so high
+ * @param seconds the time from the start of the run to the last response
+ * @param failures the number of failed calls by reason
+ * @param notStarted the open-loop calls that were due but never started; if there are any, the percentiles are lower
+ *     bounds
  */
 public record LoadResult(
         Pace pace, double seconds, List<Kind> kinds, Map<String, Long> failures, long notStarted, List<Tick> timeline) {
     /**
-     * One kind of call.
+     * The results for one kind of call.
      *
-     * @param micros latencies of the calls that succeeded
+     * @param micros the latencies of the successful calls
      */
     public record Kind(String name, Histogram micros, long failed) {
         public long succeeded() {
@@ -29,13 +30,13 @@ public record LoadResult(
     }
 
     /**
-     * One interval, about a second.
+     * One interval of the timeline, about a second long.
      *
-     * @param atSeconds its end, from the beginning of the run
+     * @param atSeconds the end of the interval, relative to the start of the run
      */
     public record Tick(double atSeconds, double perSecond, long failed, double p50Millis, double p99Millis) {}
 
-    /** All kinds together. */
+    /** Returns the combined results of all kinds. */
     public Kind all() {
         Histogram sum = new Histogram(Recording.MICROS_MAX, 3);
         long failed = 0;
@@ -58,7 +59,7 @@ public record LoadResult(
         return succeeded() / Math.max(1e-9, seconds);
     }
 
-    /** How many times as many calls succeeded in the last third of the run as in the first; 1 for a very short one. */
+    /** Returns the throughput of the run's last third divided by that of its first, or 1 if the run was too short. */
     public double rise() {
         int third = timeline.size() / 3;
         if (third < 2) {

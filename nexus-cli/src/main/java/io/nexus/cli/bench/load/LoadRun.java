@@ -4,10 +4,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One run of a job at a pace, within bounds. Used once, by one thread. */
+/**
+ * Runs a job under a load model until it reaches a limit, and measures the calls. One thread runs an instance, once;
+ * calls may complete on any thread.
+ */
 public final class LoadRun {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** What a call is counted under that was not answered when the run had to end. */
+    /** The failure reason of calls that were still in flight when the drain time ran out. */
     public static final String NO_ANSWER = "NO_ANSWER";
 
     private final Job job;
@@ -21,7 +24,7 @@ public final class LoadRun {
     private volatile long lastAnswerNanos;
     private volatile boolean over;
 
-    /** Told about every second, on the thread that runs. */
+    /** Receives progress about once a second, on the thread that called {@link #run}. */
     @FunctionalInterface
     public interface Progress {
         void at(LoadResult.Tick tick, long done, long failed);
@@ -35,7 +38,7 @@ public final class LoadRun {
         this.recording = new Recording(job.kinds());
     }
 
-    /** Blocks until the bounds are reached and the calls in flight have ended or were given up. */
+    /** Blocks until a limit is reached and the calls in flight have completed or the drain time has run out. */
     public LoadResult run() throws InterruptedException {
         beginNanos = System.nanoTime();
         lastAnswerNanos = beginNanos;
@@ -70,7 +73,7 @@ public final class LoadRun {
         }
     }
 
-    /* --------------- for the starters --------------- */
+    /* The remaining members are for the drivers. */
 
     Job job() {
         return job;
@@ -88,15 +91,19 @@ public final class LoadRun {
         return beginNanos;
     }
 
-    /** Nothing is in flight and nothing will be started. */
+    /** Signals that no call is in flight and none will start. */
     void ended() {
         ended.countDown();
     }
 
-    /** @param failure null: the call succeeded */
+    /**
+     * Records a completed call.
+     *
+     * @param failure the failure reason, or null if the call succeeded
+     */
     void answered(int kind, long sinceNanos, @org.jspecify.annotations.Nullable String failure) {
         if (over) {
-            return; // counted as NO_ANSWER
+            return; // The call was already counted as NO_ANSWER.
         }
         long now = System.nanoTime();
         if (failure == null) {
@@ -108,11 +115,11 @@ public final class LoadRun {
         answered.incrementAndGet();
     }
 
-    /** Starts calls. */
+    /** Decides when calls start. */
     interface Starter {
         void begin();
 
-        /** No further calls; those in flight go on. */
+        /** Stops starting calls. Calls in flight continue. */
         void stop();
 
         long started();

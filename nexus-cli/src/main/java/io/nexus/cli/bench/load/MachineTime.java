@@ -7,31 +7,31 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What the cores of this machine did since it was started, in the kernel's ticks. A machine without time left, or one whose
- * host holds it back, shows that in latencies, whatever the cluster does.
+ * This machine's CPU time since boot, summed over all cores, in kernel ticks. Reports include it because a saturated or
+ * throttled machine raises latencies regardless of what the cluster does.
  *
- * @param busy of all cores
- * @param stolen that the host of a virtual machine gave to others, or held back
- * @param all idle time included
+ * @param busy the time spent working
+ * @param stolen the time for which the hypervisor did not run this virtual machine
+ * @param all the total, including idle time
  */
 public record MachineTime(long busy, long stolen, long all) {
     private static final Path COUNTERS = Path.of("/proc/stat");
     private static final MachineTime UNKNOWN = new MachineTime(0, 0, 0);
-    // Columns of the line "cpu", proc(5): user nice system idle iowait irq softirq steal; what guests use is in the
-    // first.
+    // The "cpu" line's columns, see proc(5): user nice system idle iowait irq softirq steal. Guest time is part of
+    // user.
     private static final int IDLE = 3;
     private static final int WAITING = 4;
     private static final int STEAL = 7;
 
     /**
-     * Of the time between two readings; zeros where the system does not say.
+     * The CPU utilization between two readings, or zeros if the operating system does not report it.
      *
-     * @param busyPercent of the cores' time, 0 to 100
-     * @param stolenPercent of the cores' time, 0 to 100, not in the other
+     * @param busyPercent the busy share of all cores, 0 to 100
+     * @param stolenPercent the stolen share of all cores, 0 to 100, which is not part of the busy share
      */
     public record Share(double busyPercent, double stolenPercent) {}
 
-    /** Now; all zeros on systems that do not say it as Linux does. */
+    /** Reads the current counters. They are all zero on a system without Linux's {@code /proc/stat}. */
     public static MachineTime read() {
         try {
             return parse(Files.readAllLines(COUNTERS));
@@ -56,7 +56,7 @@ public record MachineTime(long busy, long stolen, long all) {
         return new MachineTime(all - ticks[IDLE] - ticks[WAITING] - ticks[STEAL], ticks[STEAL], all);
     }
 
-    /** From then until this. */
+    /** Returns the utilization between an earlier reading and this one. */
     public Share since(MachineTime then) {
         long passed = all - then.all;
         return passed <= 0

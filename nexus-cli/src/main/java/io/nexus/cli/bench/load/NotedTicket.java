@@ -3,7 +3,7 @@ package io.nexus.cli.bench.load;
 import io.nexus.cli.bench.load.Job.Ticket;
 import java.util.function.Consumer;
 
-/** A ticket that also tells somebody how the call ended, before it ends. */
+/** A ticket that reports to a callback whether the call succeeded, and then completes the wrapped ticket. */
 public record NotedTicket(Ticket ticket, Consumer<Boolean> succeeded) implements Ticket {
     @Override
     public long number() {

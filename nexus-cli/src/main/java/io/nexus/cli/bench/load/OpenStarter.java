@@ -5,7 +5,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** Starts calls by the schedule, on a thread of its own. */
+/** Drives an open loop: a dedicated thread starts each call at its scheduled time. */
 final class OpenStarter implements LoadRun.Starter {
     private final LoadRun run;
     private final Pace.Open pace;
@@ -54,7 +54,7 @@ final class OpenStarter implements LoadRun.Starter {
         return due - started;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer: the clock
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the scheduler thread writes the field.
     private void startAll() {
         for (long number = 0; number < due && !stopped; number++) {
             long intendedNanos = run.beginNanos() + pace.startNanos(number);
@@ -69,13 +69,15 @@ final class OpenStarter implements LoadRun.Starter {
                 holding.incrementAndGet();
                 run.job().start(new Scheduled(number, slot, intendedNanos));
             } catch (InterruptedException e) {
-                break; // stopped while all slots were busy
+                break; // The run was stopped while all slots were busy.
             }
         }
         leave();
     }
 
-    /** The clock and every call in flight hold the run open; the last to leave ends it. */
+    /**
+     * Drops one reference. The scheduler thread and each call in flight hold one, and dropping the last ends the run.
+     */
     private void leave() {
         if (holding.decrementAndGet() == 0) {
             run.ended();

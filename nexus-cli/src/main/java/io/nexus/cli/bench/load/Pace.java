@@ -1,11 +1,11 @@
 package io.nexus.cli.bench.load;
 
-/** When the next call starts. */
+/** The load model, closed loop or open loop, which determines when the next call starts. */
 public sealed interface Pace {
-    /** Calls in flight at most. */
+    /** Returns the maximum number of calls in flight. */
     int inFlight();
 
-    /** The next call starts when one has ended: as fast as the other side answers, and never faster. */
+    /** A closed loop: a call starts when another completes, so the server's speed sets the rate. */
     record Closed(int inFlight) implements Pace {
         public Closed {
             requirePositive(inFlight);
@@ -13,27 +13,29 @@ public sealed interface Pace {
     }
 
     /**
-     * Calls start at given times, whether earlier ones were answered or not, as subscribers do. A call's latency counts
-     * from when it should have started, so that a pause of the other side is seen by all who would have called during
-     * it (Gil Tene's correction for coordinated omission).
+     * An open loop: calls start on a fixed schedule whether or not earlier ones have completed, as real subscribers'
+     * requests do. Latency is measured from the scheduled start, so a server pause counts against every call that was
+     * due during it (Gil Tene's correction for coordinated omission).
      *
-     * @param perSecond more than 0
-     * @param inFlight calls beyond wait for their turn; their waiting counts as latency
+     * @param perSecond the rate, which must be positive
+     * @param inFlight the maximum number of calls in flight; further calls wait, and the wait counts as latency
      */
     record Open(double perSecond, int inFlight) implements Pace {
         public Open {
             requirePositive(inFlight);
             if (!(perSecond > 0)) {
-                throw new IllegalArgumentException("a rate of " + perSecond + " per second");
+                throw new IllegalArgumentException("The rate must be positive, but is " + perSecond);
             }
         }
 
-        /** When call {@code number} should start, in nanoseconds after the beginning. Does not drift. */
+        /**
+         * Returns the scheduled start of call {@code number}, in nanoseconds from the start of the run, without drift.
+         */
         public long startNanos(long number) {
             return (long) (number * (1e9 / perSecond));
         }
 
-        /** How many calls should have started by then, the one at 0 included. */
+        /** Returns the number of calls that are due by the given time, including the one at time 0. */
         public long dueBy(long nanos) {
             if (nanos < 0) {
                 return 0;
@@ -51,7 +53,7 @@ public sealed interface Pace {
 
     private static void requirePositive(int inFlight) {
         if (inFlight < 1) {
-            throw new IllegalArgumentException(inFlight + " calls in flight");
+            throw new IllegalArgumentException("The number of calls in flight must be positive, but is " + inFlight);
         }
     }
 }

@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Counts and times calls. {@link #done} and {@link #failed} on any thread, the rest on one. */
+/**
+ * Records the latencies and failures of a run. Any thread may call {@link #done(int, long)} and
+ * {@link #failed(int, String)}; only the run's thread calls the other methods.
+ */
 final class Recording {
     static final long MICROS_MAX = TimeUnit.MINUTES.toMicros(2);
     private static final int DIGITS = 3;
@@ -49,7 +52,7 @@ final class Recording {
         failures.computeIfAbsent(reason, key -> new LongAdder()).increment();
     }
 
-    /** Ends an interval of the timeline. */
+    /** Closes the current interval of the timeline and returns it. */
     LoadResult.Tick tick(double seconds) {
         Histogram interval = new Histogram(MICROS_MAX, DIGITS);
         for (Kind kind : kinds) {
@@ -69,7 +72,7 @@ final class Recording {
         doneBefore = done;
         failedBefore = failures;
         secondsBefore = seconds;
-        if (length >= SHORTEST_SECONDS || ticks.isEmpty()) { // what is shorter has no rate worth showing
+        if (length >= SHORTEST_SECONDS || ticks.isEmpty()) { // A shorter interval has no meaningful rate.
             ticks.add(tick);
         }
         return tick;

@@ -1,6 +1,6 @@
 /**
- * Generates load against anything that completes calls by callback, and measures it: open loop by a schedule, closed
- * loop by a number of calls in flight. Completions may come on any thread; results are read when the run has ended.
+ * Generates and measures load against any system that completes calls by callback, in an open loop (fixed rate) or a
+ * closed loop (fixed concurrency). Calls may complete on any thread; results are read after the run has ended.
  */
 @NullMarked
 package io.nexus.cli.bench.load;

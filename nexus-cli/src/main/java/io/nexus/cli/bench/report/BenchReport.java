@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a run found, as it comes in. One thread. */
+/** Collects the results of a benchmark run. Not thread-safe. */
 public final class BenchReport {
     private final String workload;
     private final Instant startedAt;
@@ -22,19 +22,21 @@ public final class BenchReport {
     private final List<String> notes = new ArrayList<>();
 
     /**
-     * One measured run of calls.
+     * One measured load run.
      *
-     * @param cpuSeconds used during it, by node name, and by this process as "client"
-     * @param machine how busy the machine of this process was
+     * @param cpuSeconds the CPU time used during the phase, by node name; this process is listed as "client"
+     * @param machine the CPU utilization of the machine that runs this process
      */
     public record Phase(String name, LoadResult result, Map<String, Double> cpuSeconds, MachineTime.Share machine) {}
 
     /**
-     * How soon one node could be seen to know a write, counted from its acknowledgement, by this process' clock.
+     * The time from a write's acknowledgement until it is visible on one node, by this process's clock.
      *
-     * @param role of the node for the segment: owner, member or follower
-     * @param missing samples that were not seen there within the limit
-     * @param floorMillis p50 of a lookup there that has nothing to wait for: what of the figures is the call itself
+     * @param role the node's role for the segment: owner (leader), member (voting replica), follower (read replica), or
+     *     "several" if it differed between samples
+     * @param missing the number of sampled writes that did not become visible in time
+     * @param floorMillis the median latency of a lookup that does not wait, which is the part of the figures that the
+     *     call itself costs
      */
     public record Visibility(
             String node,
@@ -46,10 +48,12 @@ public final class BenchReport {
             double maxMillis,
             double floorMillis) {}
 
-    /** Something that a workload measures once. */
+    /** A single value that a workload measures. Its name identifies it in the JSON report. */
     public record Figure(String name, double value, String unit) {}
 
-    /** @param options as they were given or defaulted */
+    /**
+     * @param options the run's options, including defaults
+     */
     public BenchReport(
             String workload, Instant startedAt, Map<String, Object> options, List<String> nodes, Verdict verdict) {
         this.workload = workload;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A report as one page: no scripts, no fonts, nothing from elsewhere. */
+/** Renders a report as a self-contained HTML page, without scripts or external resources. */
 public final class ReportHtml {
     private static final String STYLE = """
             body{font:15px/1.5 system-ui,sans-serif;max-width:62rem;margin:2rem auto;padding:0 1rem;color:#1b2430;background:#fff}
@@ -64,8 +64,9 @@ public final class ReportHtml {
             p50.add(new SvgChart.Point(tick.atSeconds(), tick.p50Millis()));
             p99.add(new SvgChart.Point(tick.atSeconds(), tick.p99Millis()));
         }
-        page.append(
-                new SvgChart("answers per second", "s").line("all calls", rate).write());
+        page.append(new SvgChart("responses per second", "s")
+                .line("all calls", rate)
+                .write());
         page.append(new SvgChart("latency in each second, ms", "s")
                 .line("p50", p50)
                 .line("p99", p99)
@@ -77,7 +78,7 @@ public final class ReportHtml {
         page.append(curve.percentileAxis().write());
     }
 
-    /** Each nine as wide as the one before. */
+    /** Returns the latency curve on a logarithmic percentile axis, where 90, 99 and 99.9 % are equally far apart. */
     private static List<SvgChart.Point> curve(LoadResult.Kind kind) {
         List<SvgChart.Point> points = new ArrayList<>();
         double nines = Math.min(5, Math.log10(Math.max(1, kind.succeeded())));

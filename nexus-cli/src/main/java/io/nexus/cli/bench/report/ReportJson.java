@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A report for programs. The fields are those of {@code docs/development/benchmarking.md}, which a test holds to this. */
+/** Renders a report as JSON. {@code docs/development/benchmarking.md} lists the fields, and a test checks that list. */
 public final class ReportJson {
     public static final String SCHEMA = "nexus-bench/1";
     private static final double[] CURVE = {0, 10, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99, 100};
@@ -42,7 +42,7 @@ public final class ReportJson {
         return root;
     }
 
-    /** What absolute figures depend on. */
+    /** Describes the machine, on which absolute figures depend. */
     public static Map<String, Object> machine() {
         Map<String, Object> machine = new LinkedHashMap<>();
         machine.put("cores", Runtime.getRuntime().availableProcessors());
@@ -117,7 +117,7 @@ public final class ReportJson {
         return Map.of("name", figure.name(), "value", figure.value(), "unit", figure.unit());
     }
 
-    /** Keys whose values are maps by name, not fields: options, reasons, processes. */
+    /** Returns the fields that hold maps with arbitrary keys, such as option names or failure reasons. */
     static List<String> open() {
         return List.of("options", "failures", "cpu_seconds", "latency_ms");
     }

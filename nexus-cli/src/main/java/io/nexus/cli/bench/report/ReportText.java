@@ -8,7 +8,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Map;
 
-/** A report for people. */
+/** Renders a report as text tables. */
 public final class ReportText {
     private ReportText() {}
 
@@ -35,12 +35,12 @@ public final class ReportText {
             phase.result()
                     .failures()
                     .forEach((reason, count) -> out.println(
-                            String.format(Locale.ROOT, "%s: %,d failed with %s", phase.name(), count, reason)));
+                            String.format(Locale.ROOT, "%s: %,d calls failed with %s", phase.name(), count, reason)));
             if (phase.result().notStarted() > 0) {
                 out.println(String.format(
                         Locale.ROOT,
-                        "%s: %,d calls were due and never started: the rate is too high for this, and the latencies are"
-                                + " at least so high",
+                        "%s: %,d scheduled calls never started because the rate is too high. The latencies are"
+                                + " lower bounds.",
                         phase.name(),
                         phase.result().notStarted()));
             }
@@ -54,7 +54,7 @@ public final class ReportText {
 
     private static Table calls(BenchReport report) {
         Table table = new Table(
-                "PHASE", "CALL", "PACE", "COUNT", "FAILED", "PER SECOND", "P50 MS", "P90", "P99", "P99.9", "MAX");
+                "PHASE", "CALL", "LOAD", "COUNT", "FAILED", "PER SECOND", "P50 MS", "P90", "P99", "P99.9", "MAX");
         for (BenchReport.Phase phase : report.phases()) {
             LoadResult result = phase.result();
             for (LoadResult.Kind kind : result.kinds()) {
@@ -91,7 +91,7 @@ public final class ReportText {
     }
 
     private static Table visibility(BenchReport report) {
-        Table table = new Table("SEEN ON", "ROLE", "SAMPLES", "NOT SEEN", "P50 MS", "P99", "MAX", "LOOKUP ALONE MS");
+        Table table = new Table("VISIBLE ON", "ROLE", "SAMPLES", "MISSING", "P50 MS", "P99", "MAX", "PLAIN LOOKUP MS");
         for (BenchReport.Visibility row : report.visibility()) {
             table.row(
                     row.node(),
@@ -112,7 +112,7 @@ public final class ReportText {
                 : pace.inFlight() + " in flight";
     }
 
-    /** Three digits that mean something. */
+    /** Formats a value with at least three significant digits. */
     static String number(double value) {
         return String.format(
                 Locale.ROOT, Math.abs(value) < 10 ? "%.2f" : Math.abs(value) < 100 ? "%.1f" : "%,.0f", value);

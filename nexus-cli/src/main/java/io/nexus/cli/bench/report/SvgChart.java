@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Lines over a common axis, as an SVG element to put into a page. */
+/** Draws a line chart as an SVG element for an HTML page. */
 final class SvgChart {
     private static final int WIDTH = 900;
     private static final int HEIGHT = 220;
@@ -34,7 +34,7 @@ final class SvgChart {
         return this;
     }
 
-    /** x is the number of nines: 1 is 90 %, 2 is 99 %. */
+    /** Labels the x axis with percentiles. An x value is a number of nines: 1 is 90 % and 2 is 99 %. */
     SvgChart percentileAxis() {
         percentiles = true;
         return this;
@@ -113,7 +113,7 @@ final class SvgChart {
                 lines.stream().flatMap(List::stream).mapToDouble(part).max().orElse(1));
     }
 
-    /** The next of 1, 2, 4, 5, 8 and 10 times a power of ten. */
+    /** Rounds up to 1, 2, 4, 5, 8 or 10 times a power of ten. */
     static double nice(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)));
         for (double factor : new double[] {1, 2, 4, 5, 8}) {

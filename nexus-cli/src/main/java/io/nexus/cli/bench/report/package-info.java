@@ -1,4 +1,4 @@
-/** What a bench run says in the end: a table, JSON whose fields are documented, a page that needs nothing else. */
+/** The results of a benchmark run, rendered as text, as JSON or as a self-contained HTML page. */
 @NullMarked
 package io.nexus.cli.bench.report;
 

@@ -22,28 +22,28 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The same job for one system after the other, on the same machine: allocate for unique subscribers in a closed loop,
- * then look them up. One thread.
+ * Measures one system at a time with the same job on the same machine: allocations for unique subscribers in a closed
+ * loop, then lookups of those subscribers. Not thread-safe.
  */
 public final class Comparison {
     private static final Duration DRAIN = Duration.ofSeconds(12);
     private static final int ECHO_CONNECTIONS = 4;
     private static final int NODES = 3;
-    /** A native program is as fast as it gets by then, */
+    /** A native program reaches its full speed within this time. */
     private static final Duration NATIVE_WARMUP = Duration.ofSeconds(20);
-    /** and by then what has little code on a JVM. */
+    /** The echo server has little code, so the JIT compiler is done within this time. */
     private static final Duration ECHO_WARMUP = Duration.ofSeconds(60);
-    /** Three nodes on two cores have compiled by then what is worth it. */
+    /** Three nodes on two cores need this much warm-up before C2 compilation pays off. */
     private static final Duration COMPILED = Duration.ofSeconds(200);
-    /** A longer warm-up uses up more addresses: so many times those that are measured with. */
+    /** Nexus warms up for longer, so it gets this multiple of the measured addresses in addition. */
     private static final int SPARE = 2;
 
     private static final int STREAMED_IN_FLIGHT = 1_024;
 
     /**
-     * What one system did.
+     * The results of one system.
      *
-     * @param allocateCpuMicros of its own processes, for each allocation
+     * @param allocateCpuMicros the CPU time of the system's own processes per allocation
      */
     public record Row(
             String system,
@@ -69,7 +69,7 @@ public final class Comparison {
         Rival in(Path dir);
     }
 
-    /** @return a row for each variant of the system: its durability settings */
+    /** Measures a system and returns one row for each of its durability settings. */
     public List<Row> run(ComparedSystem system) throws InterruptedException {
         return switch (system) {
             case echo -> List.of(echo("echo", 1, CallMode.unary, options.inFlight()));
@@ -105,7 +105,7 @@ public final class Comparison {
         return measure(name, start, inFlight, options.warmup(), spare);
     }
 
-    /** A program without a compiler of its own. */
+    /** Measures a native program, which needs no JIT warm-up. */
     private Row ready(String name, Start start) throws InterruptedException {
         return measure(name, start, options.inFlight(), warmup(NATIVE_WARMUP), options.addresses() / 3);
     }
@@ -127,15 +127,18 @@ public final class Comparison {
         return ServerProcess.find(name, further)
                 .orElseThrow(() -> new CommandException(
                         ExitCode.REFUSED,
-                        name + " is not installed; scripts/bench-peers --install installs Debian's " + debianPackage));
+                        name + " is not installed. Run `scripts/bench-peers --install` to install Debian's "
+                                + debianPackage + " package."));
     }
 
-    /** A stream is for many calls. */
+    /** Returns the calls in flight for streamed runs, because batching only pays off with many of them. */
     private int streamed() {
         return Math.max(STREAMED_IN_FLIGHT, options.inFlight());
     }
 
-    /** @param cold so many allocations at most while it warms up */
+    /**
+     * @param cold the maximum number of allocations during the warm-up
+     */
     private Row measure(String name, Start start, int inFlight, Duration warmup, long cold)
             throws InterruptedException {
         Pace pace = new Pace.Closed(inFlight);
@@ -159,14 +162,16 @@ public final class Comparison {
                     found.result(),
                     found.cpuMicros());
         }
-        DataDirectories.remove(dir); // after a failure its logs stay
+        DataDirectories.remove(dir); // Not reached after a failure, so the logs stay.
         return row;
     }
 
-    /** One round, and the CPU time of the system's own processes for each call. */
+    /** The result of one round, and the CPU time of the system's own processes per call. */
     private record Window(LoadResult result, double cpuMicros) {}
 
-    /** Of all rounds: what disturbed the machine in one of them does not count. */
+    /**
+     * Runs all rounds and returns the one with the median throughput, which discards rounds that other load disturbed.
+     */
     private Window median(String phase, Rival rival, Job job, Pace pace, long countEach) throws InterruptedException {
         List<Window> windows = new ArrayList<>();
         for (int i = 0; i < options.rounds(); i++) {

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** A comparison as a table with ratios, and as JSON. */
+/** Renders a comparison as a table with ratios to Nexus, or as JSON. */
 public final class ComparisonReport {
     public static final String SCHEMA = "nexus-bench-peers/1";
 
@@ -20,7 +20,9 @@ public final class ComparisonReport {
     private final List<Comparison.Row> rows;
     private final List<String> notes;
 
-    /** @param notes what is missing, and why */
+    /**
+     * @param notes explanations of skipped systems and failed calls
+     */
     public ComparisonReport(PeersOptions options, List<Comparison.Row> rows, List<String> notes) {
         this.options = options;
         this.rows = List.copyOf(rows);
@@ -34,14 +36,14 @@ public final class ComparisonReport {
     public Table table() {
         Table table = new Table(
                 "SYSTEM",
-                "AN ANSWER SURVIVES",
+                "DURABILITY",
                 "ALLOCATE/S",
-                "OF NEXUS",
+                "VS NEXUS",
                 "P50 MS",
                 "P99 MS",
                 "CPU US",
-                "LOOK UP/S",
-                "OF NEXUS",
+                "LOOKUP/S",
+                "VS NEXUS",
                 "P50 MS",
                 "P99 MS",
                 "CPU US");

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The bare echo, in one process or several, which are asked in turn. Keeps nothing. */
+/** Runs the gRPC echo server as a rival, in one or more processes that are called round robin. It stores nothing. */
 public final class Echo implements Rival {
     private static final String POOL = "bench-0a1b2c3d-0";
 
@@ -25,9 +25,9 @@ public final class Echo implements Rival {
     private final Holders holders = new Holders(Integer.MAX_VALUE);
 
     /**
-     * @param launcher of the {@code nexus} command
-     * @param port of the first process; the others follow
-     * @param connections to all of them together
+     * @param launcher the {@code nexus} script
+     * @param port the port of the first process; the others use the following ports
+     * @param connections the total number of connections to all processes
      */
     public Echo(Path launcher, Path dir, int port, int processes, int connections, CallMode carriage) {
         for (int i = 0; i < processes; i++) {
@@ -77,7 +77,7 @@ public final class Echo implements Rival {
                 ticket));
     }
 
-    /** The two calls, in either carriage. */
+    /** The two echo calls, unary or streamed. */
     private interface EchoCalls {
         void allocate(AllocateRequest request, Job.Ticket ticket);
 

@@ -17,8 +17,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * Answers as Nexus does and does nothing: what remains is grpc-java itself, the ceiling of everything that is built on
- * it. The same messages, about 100 bytes each way, on the network thread.
+ * A gRPC service that returns Nexus's response messages without doing any work. It measures the cost of grpc-java
+ * alone, which is the upper bound for any server built on it. The messages are about 100 bytes each way and are handled
+ * on the network thread.
  */
 public final class EchoService implements BindableService {
     static final MethodDescriptor<AllocateRequest, AllocateResponse> ALLOCATE =
@@ -38,7 +39,7 @@ public final class EchoService implements BindableService {
                 .build();
     }
 
-    /** Listens on loopback until it is stopped. */
+    /** Starts a server on the loopback interface. */
     public static Server serve(int port) throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .directExecutor()

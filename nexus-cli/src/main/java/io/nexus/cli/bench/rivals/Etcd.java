@@ -29,9 +29,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Three etcd nodes. One transaction: if neither the subscriber nor the address is there, put both. The client knows which
- * address is free, which etcd has no means to find: a job made easier than that of the others. The few messages of
- * etcd's v3 API (package etcdserverpb) that this needs are written and read by hand.
+ * Runs a three-node etcd cluster as a rival. An allocation is one transaction that writes a subscriber key and an
+ * address key if neither exists. etcd cannot search for a free address, so the client chooses it, which makes this job
+ * easier than that of the other systems.
+ *
+ * <p>The calls use jetcd's generated messages over the same gRPC client as the calls to Nexus.
  */
 final class Etcd implements Rival {
     private static final int NODES = 3;
@@ -82,7 +84,7 @@ final class Etcd implements Rival {
         return ServerProcess.start(
                 "e" + i,
                 dir,
-                Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"), // looked at on that architecture only
+                Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"), // Only etcd on arm64 reads this.
                 List.of(
                         program.toString(),
                         "--name=e" + i,
@@ -106,7 +108,7 @@ final class Etcd implements Rival {
                 return;
             }
             if (System.nanoTime() > deadline) {
-                throw new CommandException(ExitCode.FAILED, "etcd has no leader");
+                throw new CommandException(ExitCode.FAILED, "etcd did not elect a leader within 30 seconds.");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
         }
@@ -132,7 +134,7 @@ final class Etcd implements Rival {
                         failure -> ticket.failed(0, FailureReason.of(failure))));
     }
 
-    /** Linearizable, as is etcd's default. */
+    /** Lookups are linearizable, which is etcd's default. */
     @Override
     public Job lookup() {
         return holders.lookup((subscriber, ticket) -> node(ticket)

@@ -6,23 +6,25 @@ import io.nexus.cli.bench.load.Steps;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Unique subscribers for allocations, and known ones for lookups: the same for every rival. Thread-safe. */
+/** Builds the jobs that every rival runs: allocations for new subscribers and lookups of existing ones. Thread-safe. */
 final class Holders {
     private final int most;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger answered = new AtomicInteger();
 
-    /** @param most subscribers */
+    /**
+     * @param most the maximum number of subscribers
+     */
     Holders(int most) {
         this.most = most;
     }
 
-    /** Starts the call for a subscriber and returns. */
+    /** Starts the call for one subscriber without blocking. */
     interface Call {
         void start(int subscriber, Job.Ticket ticket);
     }
 
-    /** As long as those of the bench against Nexus. */
+    /** Returns a subscriber id of the same length as those that the Nexus workloads use. */
     static String name(int subscriber) {
         return "bench-0a1b2c3d-0-s" + subscriber;
     }
@@ -38,7 +40,7 @@ final class Holders {
         });
     }
 
-    /** The older half of those that were allocated for: the last ones may not have been answered. */
+    /** Looks up subscribers from the older half only, because the latest allocations may not have completed. */
     Job lookup(Call call) {
         return Steps.of(
                 "lookup",

@@ -18,7 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Nexus itself: three nodes, asked in turn, every answer checked. */
+/**
+ * Runs a three-node Nexus cluster for the comparison. The nodes are called round robin, and every response is verified.
+ */
 public final class NexusSystem implements Rival {
     private static final int NODES = 3;
     private static final int CONNECTIONS = 2;
@@ -31,8 +33,8 @@ public final class NexusSystem implements Rival {
     private final Holders holders;
 
     /**
-     * @param isPatient it will be warmed up for minutes: then nodes run as they do on machines of their own, with the second
-     *     compiler, which few cores profit from only afterwards
+     * @param isPatient whether the nodes use the C2 compiler, as they do on dedicated machines. On a few shared cores,
+     *     C2 only pays off after minutes of warm-up.
      */
     NexusSystem(PeersOptions options, Path dir, int addresses, CallMode carriage, boolean isPatient) {
         this.holders = new Holders(addresses);
@@ -78,7 +80,7 @@ public final class NexusSystem implements Rival {
         return cluster.cpuSeconds();
     }
 
-    /** Ends the cluster. Fails if one of its answers broke a promise. */
+    /** Stops the cluster, and throws if any response failed verification. */
     @Override
     public void close() {
         fleet.close();

@@ -41,12 +41,12 @@ public final class PeersRun {
                 if (system == ComparedSystem.nexus || system == ComparedSystem.nexus_streamed) {
                     throw e;
                 }
-                notes.add(system + " is missing: " + e.getMessage());
+                notes.add(system + " was skipped: " + e.getMessage());
             }
         }
         rows.stream()
                 .filter(row -> row.allocate().failed() + row.lookup().failed() > 0)
-                .forEach(row -> notes.add(row.version() + " failed: "
+                .forEach(row -> notes.add(row.version() + " had failed calls (allocate, lookup): "
                         + row.allocate().failures() + " " + row.lookup().failures()));
         return new ComparisonReport(options, rows, notes);
     }
@@ -55,9 +55,9 @@ public final class PeersRun {
         try {
             Files.delete(dir);
         } catch (DirectoryNotEmptyException e) {
-            out.println("logs of what failed are in " + dir);
+            out.println("The logs of the failed systems are in " + dir);
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "cannot remove " + dir + ": " + e);
+            throw new CommandException(ExitCode.FAILED, "Cannot remove " + dir + ": " + e);
         }
     }
 
@@ -66,19 +66,19 @@ public final class PeersRun {
             try {
                 Files.writeString(json, report.json() + "\n");
             } catch (IOException e) {
-                throw new CommandException(ExitCode.FAILED, "cannot write " + json + ": " + e);
+                throw new CommandException(ExitCode.FAILED, "Cannot write " + json + ": " + e);
             }
         }
     }
 
-    /** PostgreSQL's user must get through it. */
+    /** Creates the working directory. It is world-readable because PostgreSQL may run as another user. */
     private static Path directory() {
         try {
             Path dir = Files.createTempDirectory("nexus-bench-peers");
             Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
             return dir;
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "cannot make a directory: " + e);
+            throw new CommandException(ExitCode.FAILED, "Cannot create a temporary directory: " + e);
         }
     }
 }

@@ -22,8 +22,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * PostgreSQL with the pool as a table, as RADIUS servers use it: take a row that nobody holds or is about to take (SKIP
- * LOCKED). Prepared statements, one connection and one thread for each call in flight. One server, no replicas.
+ * Runs one PostgreSQL server without replicas as a rival. The pool is a table, as RADIUS servers use it: an allocation
+ * claims a free row with {@code SKIP LOCKED}. Each call in flight has its own connection, prepared statements and
+ * thread.
  */
 final class Postgres implements Rival {
     private static final String USER = "postgres";
@@ -42,7 +43,9 @@ final class Postgres implements Rival {
     private final String version;
     private final Holders holders;
 
-    /** @param initdb in PostgreSQL's directory of programs */
+    /**
+     * @param initdb the {@code initdb} program, in the same directory as {@code postgres}
+     */
     Postgres(Path initdb, Path dir, int port, int addresses, int inFlight) {
         this.holders = new Holders(addresses);
         this.version = ServerProcess.run(
@@ -51,7 +54,7 @@ final class Postgres implements Rival {
         this.threads = Threads.daemons("postgres-call").fixedPool(inFlight, new LinkedBlockingQueue<>(inFlight));
         Path data = dir.resolve("data");
         boolean root = "root".equals(System.getProperty("user.name"));
-        if (root) { // PostgreSQL refuses to run as root
+        if (root) { // PostgreSQL refuses to run as root.
             ServerProcess.run(dir, List.of("chown", USER, dir.toString()));
         }
         ServerProcess.run(dir, as(root, initdb.toString(), "-A", "trust", "-U", USER, "-D", data.toString()));
@@ -81,7 +84,7 @@ final class Postgres implements Rival {
             connect(port, inFlight, addresses);
         } catch (SQLException | RuntimeException e) {
             close();
-            throw new CommandException(ExitCode.FAILED, "PostgreSQL: " + e);
+            throw new CommandException(ExitCode.FAILED, "Cannot set up PostgreSQL: " + e);
         }
     }
 
@@ -194,7 +197,7 @@ final class Postgres implements Rival {
         server.close();
     }
 
-    /** Where Debian's package puts the programs, the newest version first. */
+    /** Returns the directories in which Debian installs PostgreSQL's programs, newest version first. */
     static List<Path> places() {
         List<Path> places = new ArrayList<>();
         Path root = Path.of("/usr/lib/postgresql");

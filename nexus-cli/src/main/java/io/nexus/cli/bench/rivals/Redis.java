@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Redis with a pool in a script: a list of free addresses, a key for each subscriber and for each address. One process,
- * no replicas.
+ * Runs one Redis server without replicas as a rival. A Lua script allocates from a list of free addresses and writes
+ * one key for the subscriber and one for the address.
  */
 final class Redis implements Rival {
     private static final int CONNECTIONS = 4;
@@ -68,7 +68,7 @@ final class Redis implements Rival {
             this.script = ask("SCRIPT", "LOAD", ALLOCATE);
         } catch (IOException | RuntimeException e) {
             close();
-            throw new CommandException(ExitCode.FAILED, "Redis: " + e);
+            throw new CommandException(ExitCode.FAILED, "Cannot set up Redis: " + e);
         }
     }
 

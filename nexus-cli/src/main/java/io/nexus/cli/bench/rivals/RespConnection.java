@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pipelined connection to Redis: commands may be sent while others are not answered yet. Answers come on its reader
- * thread; what that thread sends goes out when it has nothing more to read, in one piece.
+ * A pipelined connection to Redis, which sends commands without waiting for earlier replies. Callbacks run on the
+ * reader thread. Commands sent from that thread are flushed together once no more input is available. Thread-safe.
  */
 final class RespConnection implements AutoCloseable {
     private static final int BUFFER = 64 << 10;
@@ -27,10 +27,10 @@ final class RespConnection implements AutoCloseable {
     private final Thread reader;
 
     /**
-     * An answer.
+     * A reply from Redis.
      *
-     * @param text null: nil
-     * @param error null: none
+     * @param text the value, or null for nil and for errors
+     * @param error the error code, or null
      */
     record Reply(@Nullable String text, @Nullable String error) {}
 
@@ -47,7 +47,7 @@ final class RespConnection implements AutoCloseable {
     void send(Consumer<Reply> onReply, String... words) {
         StringBuilder command = new StringBuilder(128);
         command.append('*').append(words.length).append("\r\n");
-        for (String word : words) { // ASCII only: as many bytes as characters
+        for (String word : words) { // Commands are ASCII, so a string's length is its size in bytes.
             command.append('$')
                     .append(word.length())
                     .append("\r\n")
@@ -108,7 +108,7 @@ final class RespConnection implements AutoCloseable {
             case '+', ':' -> new Reply(line, null);
             case '-' -> new Reply(null, line.split(" ", 2)[0]);
             case '$' -> bulk(Integer.parseInt(line));
-            default -> throw new IOException("unexpected answer of Redis: " + (char) kind + line);
+            default -> throw new IOException("Unexpected reply from Redis: " + (char) kind + line);
         };
     }
 
@@ -136,7 +136,7 @@ final class RespConnection implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            return; // it is of no more use either way
+            return; // The socket is unusable either way.
         }
     }
 }

@@ -2,24 +2,24 @@ package io.nexus.cli.bench.rivals;
 
 import io.nexus.cli.bench.load.Job;
 
-/** A system under comparison. Made by starting it; one thread, but for the jobs. */
+/** A system in the comparison, which its constructor starts. The jobs are thread-safe; the other methods are not. */
 public interface Rival extends AutoCloseable {
-    /** What runs, with its version. */
+    /** Returns the system's name and version. */
     String version();
 
-    /** Replicas, and what an acknowledged write survives. */
+    /** Describes the number of replicas and when writes reach the disk. */
     String durability();
 
-    /** Gives subscriber {@code number} of the ticket an address; every number once. */
+    /** Returns a job that allocates an address to a new subscriber with each call. */
     Job allocate();
 
-    /** Looks up subscribers that were given an address. */
+    /** Returns a job that looks up subscribers that have an address. */
     Job lookup();
 
-    /** CPU seconds of its processes so far. */
+    /** Returns the CPU time that the system's processes have used. */
     double cpuSeconds();
 
-    /** Stops it and removes its data. */
+    /** Stops the system's processes. */
     @Override
     void close();
 }

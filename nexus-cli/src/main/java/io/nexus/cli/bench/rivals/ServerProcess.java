@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** A process of a rival, ended with this one at the latest. One thread. */
+/** A server process of a rival. A shutdown hook kills it if this JVM exits first. Not thread-safe. */
 final class ServerProcess implements AutoCloseable {
     private static final long STOP_SECONDS = 20;
     private static final long POLL_NANOS = 50_000_000;
@@ -36,7 +36,9 @@ final class ServerProcess implements AutoCloseable {
         this.atExit = new Thread(process::destroyForcibly, "bench-end-" + name);
     }
 
-    /** @param dir where it runs and where its log goes */
+    /**
+     * @param dir the working directory, which also receives the log
+     */
     static ServerProcess start(String name, Path dir, Map<String, String> environment, List<String> command) {
         try {
             Path log = dir.resolve(name + ".log");
@@ -50,11 +52,11 @@ final class ServerProcess implements AutoCloseable {
             Runtime.getRuntime().addShutdownHook(server.atExit);
             return server;
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "cannot start " + name + ": " + e.getMessage());
+            throw new CommandException(ExitCode.FAILED, "Cannot start " + name + ": " + e.getMessage());
         }
     }
 
-    /** Runs a program to its end and returns what it printed; fails with that if it does not succeed. */
+    /** Runs a program to completion and returns its output. If it fails, the exception carries the output. */
     static String run(Path dir, List<String> command) {
         try {
             Path output = Files.createTempFile("nexus-bench", ".out");
@@ -82,7 +84,9 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Looks for a program on the path, where an operator puts the version that he means, then in further directories. */
+    /**
+     * Searches for a program on {@code PATH}, where the user can choose a version, and then in the given directories.
+     */
     static Optional<Path> find(String program, List<Path> further) {
         List<Path> places = new ArrayList<>();
         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
@@ -95,12 +99,12 @@ final class ServerProcess implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Waits until somebody listens. */
+    /** Waits until the port accepts connections. */
     void awaitPort(int port, Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         while (!listens(port)) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
-                throw new CommandException(ExitCode.FAILED, name + " did not come up; see " + log);
+                throw new CommandException(ExitCode.FAILED, name + " did not start. See " + log);
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
@@ -114,7 +118,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Of the process and those that it started. */
+    /** Returns the CPU time of the process and its running descendants. */
     double cpuSeconds() {
         return Stream.concat(Stream.of(process.toHandle()), process.toHandle().descendants())
                 .mapToDouble(handle -> handle.info()
@@ -124,7 +128,7 @@ final class ServerProcess implements AutoCloseable {
                 .sum();
     }
 
-    /** SIGTERM, and SIGKILL if that is not enough. */
+    /** Sends SIGTERM, and SIGKILL if the process does not exit in time. */
     @Override
     public void close() {
         process.destroy();

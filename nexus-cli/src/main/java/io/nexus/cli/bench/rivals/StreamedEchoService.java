@@ -7,7 +7,9 @@ import io.nexus.api.v1.Reply;
 import io.nexus.api.v1.ReplyBatch;
 import io.nexus.api.v1.StreamServiceGrpc;
 
-/** The ceiling of streamed calls: one message of answers for each message of calls, on the network thread. */
+/**
+ * The streamed variant of {@link EchoService}. It replies to each batch of calls with one batch, on the network thread.
+ */
 final class StreamedEchoService extends StreamServiceGrpc.StreamServiceImplBase {
     @Override
     public StreamObserver<CallBatch> calls(StreamObserver<ReplyBatch> out) {
@@ -21,7 +23,7 @@ final class StreamedEchoService extends StreamServiceGrpc.StreamServiceImplBase 
 
             @Override
             public void onError(Throwable gone) {
-                // The client went, as it does at the end of each run.
+                // The client disconnects at the end of every run.
             }
 
             @Override

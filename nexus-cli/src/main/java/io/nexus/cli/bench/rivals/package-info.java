@@ -1,7 +1,7 @@
 /**
- * Other systems doing the same job on the same machine: give one subscriber one address, durably, and look it up. Each
- * has a driver that is as direct as its protocol allows, so that what is compared is the systems. A comparison runs on
- * one thread; the drivers' calls end on their own threads.
+ * Compares Nexus with other systems on the same machine. Each system durably allocates one address per subscriber and
+ * looks it up. The clients add as little overhead as possible, so that the figures compare the servers. A comparison
+ * runs on one thread; calls complete on the clients' threads.
  */
 @NullMarked
 package io.nexus.cli.bench.rivals;

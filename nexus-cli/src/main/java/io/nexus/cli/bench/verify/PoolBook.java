@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Who was told which address of one IPv4 pool, outside of the cluster: eight bytes for each address and subscriber, so
- * that millions fit. Subscribers have numbers from 0. Thread-safe as long as one subscriber has at most one write under
- * way.
+ * The client's own record of which subscriber holds which address in one IPv4 pool, against which it checks the
+ * cluster's responses. Subscribers are numbered from 0. It needs four bytes per address and four per subscriber, so
+ * millions fit in memory. Thread-safe as long as each subscriber has at most one write in flight.
  */
 public final class PoolBook {
     private static final int FREE = 0;
@@ -19,18 +19,18 @@ public final class PoolBook {
     private final long base;
     private final String names;
     private final Verdict verdict;
-    /** By offset of the address: the holder's number + 1. */
+    /** Maps an address offset to the holder's number plus 1. */
     private final AtomicIntegerArray holders;
-    /** By number of the subscriber: the offset of the address + 1. */
+    /** Maps a subscriber's number to the offset of its address plus 1. */
     private final AtomicIntegerArray held;
 
     private final AtomicInteger entered = new AtomicInteger();
 
     /**
-     * @param base first address of the pool's CIDR
-     * @param units addresses in the CIDR
-     * @param names of subscribers: this, and the number
-     * @param subscribers at most
+     * @param base the first address of the pool's CIDR block
+     * @param units the number of addresses in the block
+     * @param names the prefix of the subscriber ids, to which the number is appended
+     * @param subscribers the maximum number of subscribers
      */
     public PoolBook(String pool, String space, long base, int units, String names, int subscribers, Verdict verdict) {
         this.pool = pool;
@@ -50,7 +50,7 @@ public final class PoolBook {
         return space;
     }
 
-    /** Of the pool, never handed out. */
+    /** Returns the pool's default gateway, which is never allocated. */
     public String gateway() {
         return text(base + 1);
     }
@@ -63,7 +63,7 @@ public final class PoolBook {
         return names + subscriber;
     }
 
-    /** The name of a subscriber about to be written for. */
+    /** Marks a subscriber as used before a write for it is sent, and returns its id. */
     public String enter(int subscriber) {
         if (subscriber >= entered.get()) {
             entered.accumulateAndGet(subscriber + 1, Math::max);
@@ -71,12 +71,12 @@ public final class PoolBook {
         return name(subscriber);
     }
 
-    /** Subscribers from 0 up to here, exclusively, may hold something. */
+    /** Returns the upper bound, exclusive, of the subscriber numbers that may hold an address. */
     public int entered() {
         return entered.get();
     }
 
-    /** How many subscribers hold an address. Looks at all of them. */
+    /** Counts the subscribers that hold an address, in linear time. */
     public int holding() {
         int count = 0;
         for (int i = 0; i < entered(); i++) {
@@ -89,14 +89,14 @@ public final class PoolBook {
         return held.get(subscriber) != FREE;
     }
 
-    /** The address that the subscriber was told last; it must hold one. */
+    /** Returns the address last acknowledged to the subscriber, which must hold one. */
     public String address(int subscriber) {
         return text(base + held.get(subscriber) - 1);
     }
 
-    /* --------------- what was answered --------------- */
+    /* Response checks */
 
-    /** An acknowledged allocation or renewal. */
+    /** Records and checks an acknowledged allocation or renewal. */
     public void granted(int subscriber, Allocation answer) {
         verdict.answer();
         if (!isOf(subscriber, answer)) {
@@ -104,21 +104,24 @@ public final class PoolBook {
         }
         int offset = offset(answer.getIp());
         if (offset < 0 || answer.getPrefixLength() != 32) {
-            violation(name(subscriber) + " was given " + answer.getIp() + "/" + answer.getPrefixLength()
-                    + ", which is not of pool " + pool);
+            violation(name(subscriber) + " was allocated " + answer.getIp() + "/" + answer.getPrefixLength()
+                    + ", which is not in pool " + pool);
             return;
         }
         int before = held.getAndSet(subscriber, offset + 1);
         if (before != FREE && before != offset + 1) {
-            violation(name(subscriber) + " holds " + text(base + before - 1) + " and was told " + answer.getIp());
+            violation(name(subscriber) + " holds " + text(base + before - 1) + " but was also allocated "
+                    + answer.getIp());
         }
         int holder = holders.compareAndExchange(offset, FREE, subscriber + 1);
         if (holder != FREE && holder != subscriber + 1) {
-            violation(answer.getIp() + " was given to " + name(holder - 1) + " and to " + name(subscriber));
+            violation(answer.getIp() + " was allocated to both " + name(holder - 1) + " and " + name(subscriber));
         }
     }
 
-    /** Before a release is sent: from now on the address may be anybody's. */
+    /**
+     * Must be called before a release is sent, because the cluster may then allocate the address to another subscriber.
+     */
     public void letGo(int subscriber) {
         int offset = held.getAndSet(subscriber, FREE) - 1;
         if (offset >= 0) {
@@ -126,35 +129,35 @@ public final class PoolBook {
         }
     }
 
-    /** Of a subscriber who holds an address and has no write under way. */
+    /** Checks a lookup of a subscriber that holds an address and has no write in flight. */
     public void found(int subscriber, List<Allocation> answer) {
         verdict.answer();
         if (answer.size() != 1) {
-            violation("a lookup of " + name(subscriber) + ", who holds " + address(subscriber) + ", found "
+            violation("A lookup of " + name(subscriber) + ", which holds " + address(subscriber) + ", returned "
                     + answer.stream().map(Allocation::getIp).toList());
         } else if (isOf(subscriber, answer.get(0)) && !answer.get(0).getIp().equals(address(subscriber))) {
-            violation("a lookup of " + name(subscriber) + ", who holds " + address(subscriber) + ", found "
+            violation("A lookup of " + name(subscriber) + ", which holds " + address(subscriber) + ", returned "
                     + answer.get(0).getIp());
         }
     }
 
-    /** Of a time in which the subscriber had its address without a break. */
+    /** Checks a history lookup for a period in which the subscriber held its address continuously. */
     public void had(int subscriber, List<Tenure> answer, int intervalsMax) {
         verdict.answer();
         boolean right = !answer.isEmpty()
                 && answer.size() <= intervalsMax
                 && answer.stream().allMatch(tenure -> tenure.getSubscriberId().equals(name(subscriber)));
         if (!right) {
-            violation(name(subscriber) + " had " + address(subscriber) + ", and it is said that these had it: "
+            violation(name(subscriber) + " held " + address(subscriber) + ", but the history lists "
                     + answer.stream().map(Tenure::getSubscriberId).toList());
         }
     }
 
-    /** Of something that nobody holds. */
+    /** Checks a lookup of a subscriber or an address that has no allocation. */
     public void nobody(String asked, List<Allocation> answer) {
         verdict.answer();
         if (!answer.isEmpty()) {
-            violation("a lookup of " + asked + ", which nobody holds, found "
+            violation("A lookup of " + asked + ", which has no allocation, returned "
                     + answer.get(0).getSubscriberId());
         }
     }
@@ -167,13 +170,13 @@ public final class PoolBook {
         boolean right = answer.getSubscriberId().equals(name(subscriber))
                 && answer.getPoolId().equals(pool);
         if (!right) {
-            violation("asked for " + name(subscriber) + " in " + pool + ", answered for " + answer.getSubscriberId()
-                    + " in " + answer.getPoolId());
+            violation("A request for " + name(subscriber) + " in " + pool + " got a response for "
+                    + answer.getSubscriberId() + " in " + answer.getPoolId());
         }
         return right;
     }
 
-    /* --------------- addresses --------------- */
+    /* Address conversion */
 
     private int offset(String ip) {
         long address = 0;
@@ -195,7 +198,7 @@ public final class PoolBook {
         return parts == 4 && offset >= 0 && offset < holders.length() ? (int) offset : -1;
     }
 
-    /** Dotted. */
+    /** Formats an IPv4 address in dotted notation. */
     public static String text(long address) {
         return (address >> 24 & 0xff) + "." + (address >> 16 & 0xff) + "." + (address >> 8 & 0xff) + "."
                 + (address & 0xff);

@@ -6,7 +6,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How many answers were held to the promises, and which broke them. Thread-safe. */
+/**
+ * Counts the responses that were verified and the violations found, and keeps the first violations' texts. Thread-safe.
+ */
 public final class Verdict {
     private static final int KEPT_MAX = 20;
 
@@ -33,13 +35,13 @@ public final class Verdict {
         return violations.sum();
     }
 
-    /** The first ones. */
+    /** Returns the descriptions of the first violations. */
     public List<String> first() {
         return new ArrayList<>(kept);
     }
 
     @Override
     public String toString() {
-        return String.format(java.util.Locale.ROOT, "verified %,d answers, %,d violations", answers(), violations());
+        return String.format(java.util.Locale.ROOT, "verified %,d responses, %,d violations", answers(), violations());
     }
 }

@@ -1,4 +1,4 @@
-/** Holds the answers of a run to the promises: one address to one subscriber, of the right pool. Thread-safe. */
+/** Verifies that each address has one holder, that it is in the right pool and that lookups agree. Thread-safe. */
 @NullMarked
 package io.nexus.cli.bench.verify;
 

@@ -1,6 +1,6 @@
 package io.nexus.cli.bench.workload;
 
-/** Unique subscribers in fresh pools. */
+/** Measures allocations for unique subscribers in new pools. */
 final class AllocateWorkload implements Workload {
     @Override
     public void run(Session session) throws InterruptedException {

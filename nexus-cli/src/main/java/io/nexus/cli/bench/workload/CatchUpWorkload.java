@@ -18,8 +18,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that was away comes back: how long until it answers, is ready, and has all that was written meanwhile. The
- * bench kills and starts it where the cluster is its own, and asks for it where it is not.
+ * Stops a node, writes in its absence, and measures how long the restarted node takes to respond, to become ready and
+ * to catch up. The benchmark kills and restarts the node if it started the cluster; otherwise it prompts the user to do
+ * so.
  */
 final class CatchUpWorkload implements Workload {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -29,7 +30,7 @@ final class CatchUpWorkload implements Workload {
     @Override
     public void run(Session session) throws InterruptedException {
         if (session.fleet().nodes().size() < 2) {
-            throw new CommandException(ExitCode.USAGE, "catchup needs a cluster of at least two nodes");
+            throw new CommandException(ExitCode.USAGE, "The catchup workload needs a cluster of at least two nodes.");
         }
         int subscribers = session.plan().subscribers();
         session.watching().step("create a pool");
@@ -54,7 +55,7 @@ final class CatchUpWorkload implements Workload {
         if (!session.plan().node().isEmpty()) {
             FleetNode node = session.fleet().node(session.plan().node());
             if (node.id().equals(owner)) {
-                session.report().note(node.name() + " owned the pool: the figures include an election");
+                session.report().note(node.name() + " led the pool's segment, so the figures include an election.");
             }
             return node;
         }
@@ -82,12 +83,13 @@ final class CatchUpWorkload implements Workload {
         }
         session.watching().step("waiting: start " + node.name() + " again now");
         await(() -> status(itself) != null, node.name() + " was not started again");
-        session.report().note("counted from its first answer: the bench did not start it");
+        session.report()
+                .note("The times count from the node's first response, because the benchmark did not start it.");
     }
 
     private static void watch(Session session, NexusClient itself, Map<Integer, Long> goal) {
         long start = System.nanoTime();
-        double[] after = {-1, -1, -1};
+        double[] after = {-1, -1, -1}; // Seconds until the node responds, is ready and has caught up.
         await(
                 () -> {
                     StatusResponse status = status(itself);
@@ -103,7 +105,8 @@ final class CatchUpWorkload implements Workload {
                     }
                     return after[1] >= 0 && after[2] >= 0;
                 },
-                "the node did not catch up");
+                "The node did not catch up");
+        // The figures' names identify them in the JSON report. The last one is the time to catch up.
         session.report().add(new Figure("first answer after its start", after[0], "s"));
         session.report().add(new Figure("ready after its start", after[1], "s"));
         session.report().add(new Figure("level with what was written after its start", after[2], "s"));
@@ -120,7 +123,7 @@ final class CatchUpWorkload implements Workload {
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 throw new CommandException(
-                        ExitCode.UNAVAILABLE, otherwise + " within " + LIMIT.toMinutes() + " minutes");
+                        ExitCode.UNAVAILABLE, otherwise + " within " + LIMIT.toMinutes() + " minutes.");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
@@ -130,11 +133,11 @@ final class CatchUpWorkload implements Workload {
         try {
             return client.status().join();
         } catch (CompletionException e) {
-            return null; // away
+            return null; // The node is down.
         }
     }
 
-    /** seq by segment */
+    /** Returns the node's feed sequence number for each segment. */
     private static Map<Integer, Long> positions(StatusResponse status) {
         Map<Integer, Long> positions = new HashMap<>();
         for (SegmentStatus segment : status.getSegmentsList()) {

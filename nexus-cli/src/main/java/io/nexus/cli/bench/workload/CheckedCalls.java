@@ -17,7 +17,10 @@ import io.nexus.cli.bench.verify.PoolBook;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One call for one subscriber: sent to the right node, its answer held to the book, its ticket ended. Thread-safe. */
+/**
+ * Sends a call for one subscriber to the target node, checks the response against the pool's ledger and completes the
+ * ticket. Pools are identified by their index. Thread-safe.
+ */
 final class CheckedCalls {
     private final List<PoolBook> books;
     private final Fleet.Target target;
@@ -43,7 +46,9 @@ final class CheckedCalls {
         allocate(pool, subscriber, ttlSeconds, ticket, kind, answer -> {});
     }
 
-    /** @param more done with the answer before the ticket ends */
+    /**
+     * @param more receives the response before the ticket is completed
+     */
     void allocate(int pool, int subscriber, long ttlSeconds, Ticket ticket, int kind, Consumer<AllocateResponse> more) {
         PoolBook book = books.get(pool);
         AllocateRequest request = AllocateRequest.newBuilder()
@@ -66,7 +71,9 @@ final class CheckedCalls {
         renew(pool, subscriber, ttlSeconds, "", ticket, kind);
     }
 
-    /** @param gateway where the subscriber is now; empty: as it was */
+    /**
+     * @param gateway the subscriber's new BNG, or empty to keep the current one
+     */
     void renew(int pool, int subscriber, long ttlSeconds, String gateway, Ticket ticket, int kind) {
         PoolBook book = books.get(pool);
         RenewRequest request = RenewRequest.newBuilder()
@@ -95,7 +102,7 @@ final class CheckedCalls {
         to(pool, ticket).release(request, answer -> ticket.succeeded(kind), failed(ticket, kind));
     }
 
-    /** Of a subscriber who holds an address and keeps it. */
+    /** Looks up a subscriber that holds an address throughout the call. */
     void lookup(int pool, int subscriber, Ticket ticket, int kind) {
         PoolBook book = books.get(pool);
         lookup(pool, book.name(subscriber), ticket, kind, found -> book.found(subscriber, found));
@@ -114,13 +121,13 @@ final class CheckedCalls {
         to(pool, ticket).lookup(request, checked(check, ticket, kind), failed(ticket, kind));
     }
 
-    /** The address of a subscriber who holds one and keeps it. */
+    /** Looks up the address of a subscriber that holds it throughout the call. */
     void lookupAddress(int pool, int subscriber, Ticket ticket, int kind) {
         PoolBook book = books.get(pool);
         lookupAddress(pool, book.address(subscriber), ticket, kind, found -> book.found(subscriber, found));
     }
 
-    /** The gateway's address, which is never given: the owner of its pool is asked to be sure. */
+    /** Looks up the default gateway, which is never allocated. A node confirms such a miss with the segment leader. */
     void lookupFreeAddress(int pool, Ticket ticket, int kind) {
         PoolBook book = books.get(pool);
         lookupAddress(pool, book.gateway(), ticket, kind, found -> book.nobody(book.gateway(), found));
@@ -135,9 +142,9 @@ final class CheckedCalls {
     }
 
     /**
-     * Of the address of a subscriber who had it all that time.
+     * Queries the history of an address that the subscriber held throughout the period.
      *
-     * @param intervalsMax that there may be
+     * @param intervalsMax the maximum number of history entries that a correct response has
      */
     void whoHad(int pool, int subscriber, long fromMillis, long toMillis, int intervalsMax, Ticket ticket, int kind) {
         PoolBook book = books.get(pool);

@@ -1,6 +1,6 @@
 package io.nexus.cli.bench.workload;
 
-/** Half of the subscribers hold an address; all the time some come and some go. */
+/** Measures alternating releases and allocations while about half of the subscribers hold an address. */
 final class ChurnWorkload implements Workload {
     @Override
     public void run(Session session) throws InterruptedException {

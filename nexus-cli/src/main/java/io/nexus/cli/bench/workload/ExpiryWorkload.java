@@ -12,12 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Many leases end within one minute, while newcomers ask in another pool of the same segment. Says what the newcomers
- * felt before and during that minute, and how long after the last lease's end the last address was free.
+ * Lets many leases expire within one minute while new subscribers allocate in another pool of the same segment. It
+ * reports the allocation latency before and during that minute, and the delay from the last expiry until the pool is
+ * empty.
  */
 final class ExpiryWorkload implements Workload {
     private static final int MINUTE = 60;
-    /** Leases that the slowest cluster worth measuring gives out in a second, while it is cold and later. */
+    /**
+     * Pessimistic allocation rates, cold and warm. They leave time to create all leases before the first one expires.
+     */
     private static final int SLOWEST_FILL = 400;
 
     private static final int SLOWEST_WARM_FILL = 4_000;
@@ -51,7 +54,7 @@ final class ExpiryWorkload implements Workload {
                 (number, ticket) -> leaseCalls.allocate(0, (int) number, ttl(firstEnd + number % MINUTE), ticket, 0));
         long quiet = firstEnd * 1_000 - System.currentTimeMillis() - 1_000;
         if (quiet < 2_000) {
-            session.report().note("the leases began to end before all were given out; use fewer --subscribers");
+            session.report().note("Leases began to expire before all were allocated. Use fewer --subscribers.");
         } else {
             session.measure("before", allocate, pace, bounds(plan, Duration.ofMillis(quiet)));
         }
@@ -69,7 +72,7 @@ final class ExpiryWorkload implements Workload {
     }
 
     private static void awaitAllEnded(Session session, PoolBook leased, long lastEndMillis) {
-        session.watching().step("wait until all leases have ended");
+        session.watching().step("wait until all leases have expired");
         long deadline = System.nanoTime() + GRACE.toNanos();
         Pool pool = session.pools().now(leased);
         while (pool.getAllocated() > 0 && System.nanoTime() < deadline) {
@@ -78,8 +81,8 @@ final class ExpiryWorkload implements Workload {
         }
         if (pool.getAllocated() > 0) {
             session.report()
-                    .note(pool.getAllocated() + " leases still count as allocated " + GRACE.toSeconds()
-                            + " s after the end of the last");
+                    .note(pool.getAllocated() + " leases were still allocated " + GRACE.toSeconds()
+                            + " s after the last one expired.");
             return;
         }
         double late = (System.currentTimeMillis() - lastEndMillis) / 1e3;

@@ -4,7 +4,7 @@ import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.Steps;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Lookups of those who hold an address and of those who hold none, each in a phase of its own. */
+/** Measures lookups in four phases: hits and misses, by subscriber and by address. */
 final class LookupWorkload implements Workload {
     @Override
     public void run(Session session) throws InterruptedException {

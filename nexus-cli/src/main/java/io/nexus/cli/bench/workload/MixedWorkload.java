@@ -5,7 +5,7 @@ import io.nexus.cli.bench.load.Steps;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** What a quiet day looks like: 95 lookups of 100, of them 3 that find nothing, and 5 newcomers. */
+/** Measures everyday traffic: 92 % lookups that hit, 3 % lookups that miss and 5 % new allocations. */
 final class MixedWorkload implements Workload {
     private static final List<String> KINDS = List.of("by subscriber", "by address", "miss", "allocate");
 

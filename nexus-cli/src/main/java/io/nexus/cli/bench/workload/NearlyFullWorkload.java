@@ -9,15 +9,15 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * What an allocation costs in a pool that is filled more and more. At each level addresses are given back and given out
- * again in turn, so that the level stays; in the full pool newcomers are refused.
+ * Measures the cost of an allocation as a pool fills up. At each utilization level, releases and allocations alternate
+ * so that the level stays constant. The last phase measures rejections in the full pool.
  */
 final class NearlyFullWorkload implements Workload {
     private static final double[] LEVELS = {0.1, 0.5, 0.9, 0.99, 0.999};
     private static final int ADDRESSES_MIN = 1_000;
-    /** So that the calls in flight do not fill the last thousandth. */
+    /** Keeps the calls in flight from using up the last 0.1 % of the pool. */
     private static final int IN_FLIGHT_MAX = 16;
-    /** Subscribers that give back, and as many that take, at each level. */
+    /** The number of subscribers that start by releasing at each level. As many start by allocating. */
     private static final int TURNS = 1_000;
 
     private final Random random = new Random(1);
@@ -62,7 +62,7 @@ final class NearlyFullWorkload implements Workload {
         }
     }
 
-    /** Some of those who hold an address, anywhere in the pool, and as many who hold none. */
+    /** Builds a job from randomly chosen holders and the same number of subscribers without an address. */
     private Turnover turnover(CheckedCalls calls, PoolBook book) {
         Turnover turnover = new Turnover(calls);
         int all = book.entered();
@@ -79,7 +79,7 @@ final class NearlyFullWorkload implements Workload {
                 "refused", ticket -> calls.allocate(0, first + (int) ticket.number(), 0, new Refusal(ticket, book), 0));
     }
 
-    /** In a full pool the refusal is the right answer, and anything else is not. */
+    /** Inverts a ticket for the full pool, where {@code POOL_EXHAUSTED} is the only correct outcome. */
     private record Refusal(Job.Ticket ticket, PoolBook book) implements Job.Ticket {
         @Override
         public long number() {
@@ -93,7 +93,7 @@ final class NearlyFullWorkload implements Workload {
 
         @Override
         public void succeeded(int kind) {
-            book.violation("an address was given out in the full pool " + book.pool());
+            book.violation("An address was allocated in the full pool " + book.pool());
             ticket.failed(kind, "GIVEN_IN_A_FULL_POOL");
         }
 

@@ -4,13 +4,15 @@ import io.nexus.cli.bench.load.Job;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Allocations for subscribers who never asked before, over all pools in turn. */
+/** Allocates for a new subscriber with each call, round robin over the pools. */
 final class Newcomers implements Job {
     private final CheckedCalls calls;
     private final int first;
     private final AtomicLong next = new AtomicLong();
 
-    /** @param first number of the first newcomer in each pool; there must be enough after it for all runs of this job */
+    /**
+     * @param first the first subscriber number to use in each pool; the ledgers need room for all runs of this job
+     */
     Newcomers(CheckedCalls calls, int first) {
         this.calls = calls;
         this.first = first;

@@ -1,10 +1,10 @@
 package io.nexus.cli.bench.workload;
 
-/** Kills and starts nodes of a cluster that the bench brought along. */
+/** Kills and restarts the nodes of a cluster that the benchmark started. */
 public interface NodeSwitch {
-    /** SIGKILL; returns when the process is gone. */
+    /** Sends SIGKILL and waits until the process has exited. */
     void kill(String name);
 
-    /** Starts the process; does not wait. */
+    /** Starts the process without waiting for the node to become ready. */
     void start(String name);
 }

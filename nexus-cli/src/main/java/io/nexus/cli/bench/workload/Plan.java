@@ -6,16 +6,16 @@ import io.nexus.cli.bench.load.Pace;
 import java.time.Duration;
 
 /**
- * What was asked for. Every workload is bounded by it in time and count.
+ * The user's settings for a workload, including its limits on time and calls.
  *
- * @param target any, owner, client, or the name or id of a node
- * @param carriage how calls travel
- * @param duration of each measured phase at most
- * @param warmup before the first phase, not reported; zero: none
- * @param count calls of each measured phase at most
- * @param subscribers in each pool, prepared before the measurement where the workload needs them
- * @param timeout of one call
- * @param node for workloads that are about one node; empty: the workload chooses
+ * @param target any, owner, client, or a node's name or id
+ * @param carriage the transport of the calls
+ * @param duration the maximum length of each measured phase
+ * @param warmup the length of the unreported run before the first phase, or zero for none
+ * @param count the maximum number of calls in each measured phase
+ * @param subscribers the number of subscribers per pool, for workloads that allocate before they measure
+ * @param timeout the timeout of one call
+ * @param node the node that the catchup workload stops, or empty to let it choose
  */
 public record Plan(
         String target,
@@ -28,7 +28,7 @@ public record Plan(
         int subscribers,
         Duration timeout,
         String node) {
-    /** Longer than a call may take. */
+    /** Returns how long to wait for calls in flight at the end of a phase, which exceeds the call timeout. */
     public Duration drain() {
         return timeout.plusSeconds(2);
     }
@@ -37,7 +37,7 @@ public record Plan(
         return new Bounds(duration, count, drain());
     }
 
-    /** Calls that the warm-up makes at most. */
+    /** Returns the maximum number of calls in the warm-up. */
     public long warmupCount() {
         return warmup.isZero() ? 0 : Math.max(1_000, count / 4);
     }

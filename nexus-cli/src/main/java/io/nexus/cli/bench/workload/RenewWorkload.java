@@ -4,7 +4,7 @@ import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.Steps;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Leases that are extended, at random. */
+/** Measures renewals of randomly chosen leases. */
 final class RenewWorkload implements Workload {
     private static final long TTL_SECONDS = 86_400;
 
@@ -15,7 +15,7 @@ final class RenewWorkload implements Workload {
         session.populate(calls, subscribers, TTL_SECONDS);
         Job job = Steps.of("renew", ticket -> {
             ThreadLocalRandom random = ThreadLocalRandom.current();
-            // Longer by some seconds each time: a renewal that extends nothing would write nothing.
+            // The TTL grows with each call, because a renewal that does not extend the lease writes nothing.
             long ttl = TTL_SECONDS + 1 + ticket.number() % TTL_SECONDS;
             calls.renew(random.nextInt(calls.pools()), random.nextInt(subscribers), ttl, ticket, 0);
         });

@@ -24,13 +24,16 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/** One run of one workload: the means that workloads share. One thread. */
+/**
+ * The context of one workload run. It provides the steps that workloads share: creating and filling pools, warming up,
+ * measuring and cleaning up. Not thread-safe.
+ */
 public final class Session {
     private static final int PREPARE_IN_FLIGHT = 128;
-    /** A closed loop that gets faster by more than this has not reached what the cluster can do. */
+    /** A closed loop whose throughput grows by more than this factor during a phase was still warming up. */
     private static final double RISE_MAX = 1.15;
 
-    /** Of processor time, in percent: more than this is seen in the 99th percentile. */
+    /** Stolen CPU time above this percentage shows in the 99th percentile of the latency. */
     private static final double STOLEN_MAX = 0.5;
 
     private static final int ROUNDS = 6;
@@ -44,7 +47,9 @@ public final class Session {
     private final @Nullable NodeSwitch nodeSwitch;
     private final CpuClock cpu;
 
-    /** @param nodeSwitch null: the nodes are not ours to stop */
+    /**
+     * @param nodeSwitch stops and starts nodes, or null if the benchmark did not start the cluster
+     */
     public Session(Fleet fleet, Plan plan, BenchReport report, Watching watching, @Nullable NodeSwitch nodeSwitch) {
         this.fleet = fleet;
         this.plan = plan;
@@ -79,16 +84,16 @@ public final class Session {
         return Optional.ofNullable(nodeSwitch);
     }
 
-    /** Fresh pools, and calls to the plan's target. */
+    /** Creates the plan's pools and returns calls to the plan's target. */
     CheckedCalls createPools(long addressesEach, long subscribersEach) {
         watching.step("create " + plan.pools() + (plan.pools() == 1 ? " pool" : " pools"));
         List<PoolBook> books = pools.create(plan.pools(), addressesEach, subscribersEach);
         return new CheckedCalls(books, fleet.target(plan.target(), pools));
     }
 
-    /* --------------- running --------------- */
+    /* Running */
 
-    /** Runs at the plan's pace and adds the result to the report. */
+    /** Runs the job with the plan's load model and limits, and adds the result to the report. */
     LoadResult measure(String phase, Job job) throws InterruptedException {
         return measure(phase, job, plan.pace(), plan.bounds());
     }
@@ -103,21 +108,21 @@ public final class Session {
         if (machine.stolenPercent() > STOLEN_MAX) {
             report.note(String.format(
                     Locale.ROOT,
-                    "%s: the host took %.1f %% of this machine's processor time: such pauses are in the latencies",
+                    "%s: the hypervisor took %.1f %% of this machine's CPU time. The latencies include those pauses.",
                     phase,
                     machine.stolenPercent()));
         }
         if (pace instanceof Pace.Closed && result.rise() > RISE_MAX) {
             report.note(String.format(
                     Locale.ROOT,
-                    "%s: still getting faster, %.0f %% from the first third to the last; a longer --warmup shows more",
+                    "%s: throughput rose by %.0f %% from the first third to the last. Use a longer --warmup.",
                     phase,
                     100 * (result.rise() - 1)));
         }
         return result;
     }
 
-    /** The same without a report. */
+    /** Runs the job for the plan's warm-up time and discards the result. */
     void warmUp(Job job) throws InterruptedException {
         if (!plan.warmup().isZero()) {
             watching.step("warm up");
@@ -129,12 +134,15 @@ public final class Session {
         return new LoadRun(job, pace, bounds, (tick, done, failed) -> watching.tick(phase, tick, done, failed)).run();
     }
 
-    /** One call for one number, ended through the ticket. */
+    /** Starts the call with the given number and completes its ticket. */
     interface Task {
         void start(long number, Job.Ticket ticket);
     }
 
-    /** Makes a call for each number from 0; those that fail are repeated, and in the end all have succeeded. */
+    /**
+     * Runs the task for every number below {@code count} and retries failed calls. Throws unless all succeed in the
+     * end.
+     */
     void prepare(String what, long count, Task task) throws InterruptedException {
         watching.step(what);
         Queue<Long> again = new ConcurrentLinkedQueue<>();
@@ -147,7 +155,7 @@ public final class Session {
         if (!again.isEmpty() || result.failed() > 0) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE,
-                    "could not " + what + ": " + result.failures() + " after " + ROUNDS + " tries");
+                    "Could not " + what + ": " + result.failures() + " after " + ROUNDS + " attempts.");
         }
     }
 
@@ -168,12 +176,12 @@ public final class Session {
         return run(what, job, new Pace.Closed(inFlight), new Bounds(PREPARE_MAX, count, plan.drain()));
     }
 
-    /** Gives the subscribers from 0 an address in each pool. */
+    /** Allocates an address in every pool for each subscriber below {@code subscribersEach}. */
     void populate(CheckedCalls calls, int subscribersEach, long ttlSeconds) throws InterruptedException {
         populate(calls, 0, subscribersEach, ttlSeconds);
     }
 
-    /** Gives the subscribers of a range an address in each pool. */
+    /** Allocates an address in every pool for the subscribers from {@code from} up to but excluding {@code to}. */
     void populate(CheckedCalls calls, int from, int to, long ttlSeconds) throws InterruptedException {
         int pools = calls.pools();
         prepare(
@@ -183,9 +191,9 @@ public final class Session {
                         calls.allocate((int) (number % pools), from + (int) (number / pools), ttlSeconds, ticket, 0));
     }
 
-    /* --------------- ending --------------- */
+    /* Cleaning up */
 
-    /** Releases what the run gave out and deletes its pools. */
+    /** Releases the run's allocations and deletes its pools. */
     public void cleanUp() throws InterruptedException {
         for (PoolBook book : pools.books()) {
             CheckedCalls calls = new CheckedCalls(List.of(book), fleet.target("any", pools));

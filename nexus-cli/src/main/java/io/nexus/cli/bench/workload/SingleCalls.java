@@ -5,21 +5,23 @@ import io.nexus.cli.bench.load.Job.Ticket;
 import io.nexus.cli.bench.verify.PoolBook;
 import java.util.List;
 
-/** Checked calls for subscribers who are spread over some pools, for those who bring a job of their own. Thread-safe. */
+/** Offers verified calls to jobs outside this package. Subscriber numbers are striped over the pools. Thread-safe. */
 public final class SingleCalls {
     private final CheckedCalls calls;
 
-    /** @param books of pools with room for as many subscribers each */
+    /**
+     * @param books the ledgers of the pools, which must all have room for the same number of subscribers
+     */
     public SingleCalls(List<PoolBook> books, Fleet.Target target) {
         this.calls = new CheckedCalls(books, target);
     }
 
-    /** For a subscriber who has no other call under way. */
+    /** Allocates for a subscriber that has no other call in flight. */
     public void allocate(int subscriber, Ticket ticket) {
         calls.allocate(subscriber % calls.pools(), subscriber / calls.pools(), 0, ticket, 0);
     }
 
-    /** A subscriber whose allocation failed is not looked up: nobody knows what he holds. */
+    /** Fails without a call if the subscriber's allocation failed, because the correct response is then unknown. */
     public void lookup(int subscriber, Ticket ticket) {
         int pool = subscriber % calls.pools();
         int number = subscriber / calls.pools();

@@ -6,7 +6,9 @@ import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.Steps;
 import io.nexus.cli.bench.report.BenchReport;
 
-/** A gateway comes back and with it all its subscribers at once, each asking for what it has already. */
+/**
+ * Measures a reconnect storm: after a BNG restart, all its subscribers request the addresses that they already hold.
+ */
 final class StormWorkload implements Workload {
     @Override
     public void run(Session session) throws InterruptedException {
@@ -20,7 +22,9 @@ final class StormWorkload implements Workload {
             int subscriber = (int) (ticket.number() / calls.pools());
             calls.allocate(pool, subscriber, 0, ticket, 0, answer -> {
                 if (answer.getCreated()) {
-                    calls.book(pool).violation(calls.book(pool).name(subscriber) + " was taken for a newcomer");
+                    calls.book(pool)
+                            .violation(calls.book(pool).name(subscriber)
+                                    + " already held an address, but got a new allocation");
                 }
             });
         });
@@ -28,7 +32,7 @@ final class StormWorkload implements Workload {
         if (result.succeeded() == all) {
             session.report().add(new BenchReport.Figure("all subscribers back after", result.seconds(), "s"));
         } else {
-            session.report().note(String.format("%,d of %,d subscribers are back", result.succeeded(), all));
+            session.report().note(String.format("Only %,d of %,d subscribers reconnected.", result.succeeded(), all));
         }
     }
 }

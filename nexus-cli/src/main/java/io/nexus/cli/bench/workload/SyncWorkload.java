@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * How soon every node knows what one of them acknowledged. While newcomers are given addresses at a rate, some of the
- * writes are followed: from the acknowledgement until a lookup on each node, asked for its own store's word, sees them.
+ * Measures replication lag. It allocates at a fixed rate and, for a sample of the writes, times the interval from the
+ * acknowledgement until each node returns the write from its own replica.
  */
 final class SyncWorkload implements Workload {
     private static final double RATE = 200;
@@ -27,23 +27,23 @@ final class SyncWorkload implements Workload {
         long every = Math.max(1, Math.round(rate / FOLLOWED_PER_SECOND));
         AtomicLong next = new AtomicLong();
         session.warmUp(Steps.of("allocate", ticket -> allocate(checked, next, ticket, List.of(), every)));
-        List<String> owners = owners(session, checked); // a young cluster still spreads them
+        List<String> owners = owners(session, checked); // Read after the warm-up: a new cluster still moves leaders.
         List<VisibilityWatch> watches = watches(session, checked, owners);
         Job job = Steps.of("allocate", ticket -> allocate(checked, next, ticket, watches, every));
         session.measure("sync", job, pace, new Bounds(plan.duration(), plan.count(), plan.drain()));
-        session.watching().step("wait for the last to be seen");
+        session.watching().step("wait for the last writes to become visible");
         for (VisibilityWatch watch : watches) {
             watch.finish();
             session.report().add(watch.row());
             if (watch.skipped() > 0) {
                 session.report()
                         .note(watch.node().name() + ": " + watch.skipped()
-                                + " writes were not followed, because too many were at the time");
+                                + " writes were not sampled, because too many samples were in flight.");
             }
         }
         if (!owners(session, checked).equals(owners)) {
             session.report()
-                    .note("a pool changed its owner: on the old and the new one what came after is \"not seen\"");
+                    .note("A segment leader changed. Later writes count as missing on the old and the new leader.");
         }
     }
 
@@ -53,14 +53,14 @@ final class SyncWorkload implements Workload {
                 .toList();
     }
 
-    /** Of each pool, as of now. */
+    /** Returns the node id of each pool's current segment leader. */
     private static List<String> owners(Session session, CheckedCalls checked) {
         return IntStream.range(0, checked.pools())
                 .mapToObj(pool -> session.pools().owner(checked.book(pool)))
                 .toList();
     }
 
-    /** For each pool whether the node owns it. */
+    /** Returns for each pool whether the node leads its segment. */
     private static boolean[] owned(FleetNode node, List<String> owners) {
         boolean[] owns = new boolean[owners.size()];
         for (int i = 0; i < owns.length; i++) {

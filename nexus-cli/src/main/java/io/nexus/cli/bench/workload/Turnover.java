@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Who holds an address gives it back, who holds none asks for one, each in turn. A subscriber whose call failed is left
- * alone from then on: the call may still take effect.
+ * Cycles through a queue of subscribers: one that holds an address releases it, and one that holds none allocates. A
+ * subscriber whose call failed leaves the queue, because that call may still take effect.
  */
 final class Turnover implements Job {
     private record Member(int pool, int subscriber) {}
@@ -23,12 +23,12 @@ final class Turnover implements Job {
         this.calls = calls;
     }
 
-    /** The order in which they are added is the order in which they take their turns. */
+    /** Appends a subscriber to the queue. */
     void add(int pool, int subscriber) {
         waiting.add(new Member(pool, subscriber));
     }
 
-    /** Adds the first subscriber from a number on, going round, who holds an address and is not in yet. */
+    /** Appends the first holder at or after {@code from}, wrapping around, that this method has not added before. */
     void addHolder(int pool, int from, int subscribers) {
         for (int i = 0; i < subscribers; i++) {
             int subscriber = (from + i) % subscribers;

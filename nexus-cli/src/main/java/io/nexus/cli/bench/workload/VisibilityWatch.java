@@ -17,16 +17,19 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Follows writes to one node. A lookup there carries the write's token, so that the node answers when its own store has
- * the write; where it asked the owner instead, because its wait was over, the answer does not count and the lookup is
- * repeated. Thread-safe.
+ * Measures when writes become visible on one node. Each lookup carries the write's consistency token, so the node
+ * responds once its own replica has the write. If the node's wait times out and it forwards the lookup to the leader,
+ * the response does not count and the lookup is repeated. Thread-safe.
  */
 final class VisibilityWatch {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int FOLLOWED_MAX = 512;
     private static final long MICROS_MAX = TimeUnit.MINUTES.toMicros(1);
     private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
-    /** A node waits longer than it should ever take; whoever says so often that it is not as expected is a new owner. */
+    /**
+     * A node waits far longer than replication should take, so this many responses from the wrong role mean a new
+     * leader.
+     */
     private static final int OTHERS_WORDS_MAX = 3;
 
     private static final String OWNER = "owner";
@@ -42,7 +45,9 @@ final class VisibilityWatch {
     private final AtomicLong skipped = new AtomicLong();
     private volatile String role = "";
 
-    /** @param owns for each pool whether the node owns it */
+    /**
+     * @param owns for each pool, whether the node leads its segment
+     */
     VisibilityWatch(FleetNode node, Calls calls, boolean[] owns) {
         this.node = node;
         this.calls = calls;
@@ -57,7 +62,11 @@ final class VisibilityWatch {
         return skipped.get();
     }
 
-    /** @param acknowledgedNanos when this process was told of the write */
+    /**
+     * Tracks a write, unless too many are in flight.
+     *
+     * @param acknowledgedNanos the time at which this process received the acknowledgement
+     */
     void follow(PoolBook book, int pool, int subscriber, String token, long acknowledgedNanos) {
         if (free.tryAcquire()) {
             new Followed(book, pool, subscriber, token, acknowledgedNanos).ask();
@@ -66,7 +75,7 @@ final class VisibilityWatch {
         }
     }
 
-    /** Waits until nothing is followed any more. */
+    /** Waits, with a timeout, until no tracked write is in flight. */
     void finish() throws InterruptedException {
         free.tryAcquire(FOLLOWED_MAX, 2 * LIMIT_NANOS, TimeUnit.NANOSECONDS);
     }
@@ -87,14 +96,14 @@ final class VisibilityWatch {
         histogram.recordValue(Math.min(MICROS_MAX, (System.nanoTime() - sinceNanos) / 1_000));
     }
 
-    /** One write on its way. */
+    /** One write that is not yet visible on the node. */
     private final class Followed {
         private final PoolBook book;
         private final int pool;
         private final int subscriber;
         private final LookupRequest request;
         private final long acknowledgedNanos;
-        private int othersWords; // of one call after the other
+        private int othersWords; // Needs no lock: the lookups run one after another.
 
         Followed(PoolBook book, int pool, int subscriber, String token, long acknowledgedNanos) {
             this.book = book;
@@ -136,7 +145,7 @@ final class VisibilityWatch {
             }
         }
 
-        /** The same lookup with nothing to wait for. */
+        /** Repeats the lookup, which no longer has to wait, to measure the cost of the call alone. */
         private void askForTheFloor() {
             long start = System.nanoTime();
             calls.lookup(

@@ -2,11 +2,11 @@ package io.nexus.cli.bench.workload;
 
 import io.nexus.cli.bench.load.LoadResult;
 
-/** Who looks on while a session runs. Called by the session's thread. */
+/** Receives the progress of a run, on the thread that drives it. */
 public interface Watching {
-    /** A step begins. */
+    /** Reports that a step begins. */
     void step(String what);
 
-    /** About every second of a run. */
+    /** Reports the latest interval of a load run, about once a second. */
     void tick(String what, LoadResult.Tick tick, long done, long failed);
 }

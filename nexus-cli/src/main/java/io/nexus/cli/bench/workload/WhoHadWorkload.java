@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Who had an address at a time, and who ever had it. Each subscriber keeps its address and goes from gateway to gateway,
- * which leaves an interval each time.
+ * Measures history lookups, for one point in time and for all time. To build up history, each subscriber keeps its
+ * address and moves from BNG to BNG, which adds one entry per move.
  */
 final class WhoHadWorkload implements Workload {
-    /** Of each address, the one that has not ended included. */
+    /** The number of history entries per address, including the current allocation. */
     private static final int INTERVALS = 10;
 
     private static final long TTL_SECONDS = 604_800;
 
-    /** Between the first move of a pool's subscribers and their last, by the clock of its log. */
+    /** The period from the first subscriber's first move to its last, by the clock of the segment's log. */
     private record Span(long fromMillis, long toMillis) {
         long any() {
             return ThreadLocalRandom.current().nextLong(fromMillis, Math.max(fromMillis + 1, toMillis));
@@ -61,7 +61,10 @@ final class WhoHadWorkload implements Workload {
         session.measure("ever", ever);
     }
 
-    /** All had an address when the first of them moved, and nobody gave his back. */
+    /**
+     * Returns a period in which every subscriber held its address: all had one before the first move, and none released
+     * it.
+     */
     private static Span span(Session session, PoolBook book) {
         WhoHadRequest first = WhoHadRequest.newBuilder()
                 .setIp(book.address(0))

@@ -1,7 +1,7 @@
 package io.nexus.cli.bench.workload;
 
-/** Something to measure. */
+/** A benchmark scenario. */
 public interface Workload {
-    /** Prepares, measures and adds what it found to the session's report. Does not clean up. */
+    /** Prepares the pools, measures, and adds the results to the context's report. The caller cleans up. */
     void run(Session session) throws InterruptedException;
 }

@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** The workloads by the names that people type, with what they do unless told otherwise. */
+/** The workloads that {@code nexus bench} offers, with their defaults. */
 public enum Workloads {
-    ALLOCATE(AllocateWorkload::new, 0, "unique subscribers in fresh pools"),
-    RENEW(RenewWorkload::new, 10_000, "leases extended, at random"),
-    CHURN(ChurnWorkload::new, 10_000, "releases and allocations in turn, half of the subscribers hold an address"),
-    LOOKUP(LookupWorkload::new, 10_000, "by subscriber, by address, and both where there is none, a phase for each"),
+    ALLOCATE(AllocateWorkload::new, 0, "allocations for unique subscribers in new pools"),
+    RENEW(RenewWorkload::new, 10_000, "renewals of random leases"),
+    CHURN(ChurnWorkload::new, 10_000, "alternating releases and allocations"),
+    LOOKUP(LookupWorkload::new, 10_000, "lookup hits and misses, by subscriber and by address"),
     MIXED(MixedWorkload::new, 10_000, "95 % lookups, 5 % allocations"),
-    STORM(StormWorkload::new, 20_000, "every subscriber of a gateway asks again at once"),
-    NEARLY_FULL(NearlyFullWorkload::new, 65_000, "one pool at 10, 50, 90, 99 and 99.9 %, and full"),
-    EXPIRY(ExpiryWorkload::new, 20_000, "leases that end in one minute, while others allocate"),
-    WHOHAD(WhoHadWorkload::new, 10_000, "who had an address at a time, and all who ever had it; ten intervals each"),
-    SYNC(SyncWorkload::new, 0, "from an acknowledged write until every node sees it"),
-    CATCHUP(CatchUpWorkload::new, 20_000, "a node that was away, until it is level again");
+    STORM(StormWorkload::new, 20_000, "all subscribers of a BNG reconnect at once"),
+    NEARLY_FULL(NearlyFullWorkload::new, 65_000, "allocations at 10, 50, 90, 99, 99.9 and 100 % utilization"),
+    EXPIRY(ExpiryWorkload::new, 20_000, "allocations while many leases expire within one minute"),
+    WHOHAD(WhoHadWorkload::new, 10_000, "history lookups, with ten entries per address"),
+    SYNC(SyncWorkload::new, 0, "time until an acknowledged write is visible on every node"),
+    CATCHUP(CatchUpWorkload::new, 20_000, "time until a restarted node has caught up");
 
     private final Supplier<Workload> make;
     private final int subscribers;
@@ -32,12 +32,15 @@ public enum Workloads {
         return make.get();
     }
 
-    /** Prepared in each pool unless asked otherwise; 0: none. */
+    /** Returns the default number of subscribers to prepare in each pool, or 0 if the workload needs none. */
     public int subscribers() {
         return subscribers;
     }
 
-    /** Of each phase unless asked otherwise. A storm has an end of its own: when all are back. */
+    /**
+     * Returns the default limit on a phase's length. A storm normally ends earlier, when all subscribers have
+     * reconnected.
+     */
     public Duration duration() {
         return this == STORM ? Duration.ofMinutes(15) : Duration.ofSeconds(10);
     }
@@ -46,7 +49,7 @@ public enum Workloads {
         return description;
     }
 
-    /** As people type it. */
+    /** Returns the name that the command line uses. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

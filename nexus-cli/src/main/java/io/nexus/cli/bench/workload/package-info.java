@@ -1,6 +1,6 @@
 /**
- * What can be measured of a cluster: each workload prepares its pools, runs one or more phases and says what it found.
- * A workload runs on one thread; its calls end on network threads.
+ * The benchmark scenarios. Each workload prepares its pools, runs one or more phases and reports the results. A
+ * workload runs on one thread; its calls complete on network threads.
  */
 @NullMarked
 package io.nexus.cli.bench.workload;

@@ -18,27 +18,41 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check",
         description = {
-            "Measures ratios on three nodes of its own, in at most ten minutes, and compares them with a baseline.",
-            "Exit code 1 if one is worse by more than its tolerance."
+            "Check performance ratios against a baseline.",
+            "Runs a temporary three-node cluster for up to ten minutes. The exit code is 1 if a ratio"
+                    + " is worse than the baseline by more than its tolerance."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  nexus bench check --baseline docs/bench-baseline.json",
+            "  nexus bench check --baseline my-baseline.json --write"
         })
 public final class BenchCheckCommand implements Callable<Integer> {
-    @Option(names = "--baseline", paramLabel = "FILE", required = true, description = "as scripts/bench-check names it")
+    @Option(names = "--baseline", paramLabel = "FILE", required = true, description = "Baseline file to compare with.")
     Path file = Path.of("");
 
-    @Option(names = "--write", description = "make what is measured the baseline; its tolerances stay")
+    @Option(names = "--write", description = "Save the results as the new baseline, keeping its tolerances.")
     boolean write;
 
-    @Option(names = "--note", paramLabel = "TEXT", description = "of the baseline that is written: where it is from")
+    @Option(
+            names = "--note",
+            paramLabel = "TEXT",
+            description = "Description to store with the results, such as the hardware.")
     String note = "";
 
-    @Option(names = "--quick", description = "a twentieth of the time: shows that it works, and nothing else")
+    @Option(
+            names = "--quick",
+            description = "Run for a twentieth of the time, as a smoke test. The results are not meaningful.")
     boolean quick;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "write what was measured there, as a baseline")
+    @Option(
+            names = "--json",
+            paramLabel = "FILE",
+            description = "Also write the results to FILE, in the baseline format.")
     @Nullable
     Path json;
 
-    @Option(names = "--base-port", paramLabel = "PORT", description = "thirty ports from here. Default: 9700")
+    @Option(names = "--base-port", paramLabel = "PORT", description = "First of 30 local ports to use. Default: 9700")
     int basePort = 9700;
 
     @Spec

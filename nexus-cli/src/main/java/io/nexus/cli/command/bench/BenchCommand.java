@@ -32,9 +32,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "bench",
         description = {
-            "Measures a cluster and holds its answers to the promises; exit code 1 if one was broken.",
-            "Makes pools of its own and removes them. --timeout is for each call.",
+            "Benchmark a cluster and verify its responses.",
+            "Creates its own pools and deletes them afterwards. --timeout applies to each call. The"
+                    + " exit code is 1 if a response was wrong or a phase had no successful call.",
             "See docs/development/benchmarking.md."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  nexus bench allocate --cluster 3",
+            "  nexus bench lookup --rate 5000 --duration 30 --html lookup.html"
         })
 public final class BenchCommand implements Callable<Integer> {
     private static final long COUNT = 1_000_000;
@@ -43,81 +49,117 @@ public final class BenchCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "WORKLOAD", description = "${COMPLETION-CANDIDATES}")
+    @Parameters(arity = "0..1", paramLabel = "WORKLOAD", description = "One of: ${COMPLETION-CANDIDATES}.")
     @Nullable
     Workloads workload;
 
     @Option(
             names = "--target",
             paramLabel = "any|owner|client|NODE",
-            description = "who is asked; client: whom the Java client chooses, which also tries again. Default:"
+            description = "Where to send calls: to all nodes round robin (any), to the segment leader (owner),"
+                    + " through the Java client with its routing and retries (client), or to one node. Default:"
                     + " ${DEFAULT-VALUE}")
     String target = "any";
 
     @Option(
             names = "--calls",
             paramLabel = "unary|streamed",
-            description = "how they travel: one by one, or many on a stream. Default: ${DEFAULT-VALUE}")
+            description = "Send one gRPC call per request, or batch requests on streams. Default: ${DEFAULT-VALUE}")
     CallMode carriage = CallMode.unary;
 
-    @Option(names = "--in-flight", paramLabel = "N", description = "calls at a time. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--in-flight",
+            paramLabel = "N",
+            description = "Number of concurrent calls. Default: ${DEFAULT-VALUE}")
     int inFlight = 64;
 
     @Option(
             names = "--rate",
             paramLabel = "PER_SECOND",
-            description = "start calls at this rate, answered or not, and count latency from when each was due;"
-                    + " --in-flight is a limit then, at least 1024. Default: as fast as answers come")
+            description = "Start calls at this fixed rate and measure latency from each scheduled start. --in-flight"
+                    + " then is a limit, of at least 1024. Default: start a call whenever one completes")
     double rate;
 
     @Option(
             names = "--duration",
             paramLabel = "SECONDS",
-            description = "of each phase at most. Default: 10; storm: until all are back, 900 at most")
+            description = "Maximum length of each phase. Default: 10, or 900 for storm")
     double durationSeconds;
 
-    @Option(names = "--warmup", paramLabel = "SECONDS", description = "not reported. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--warmup",
+            paramLabel = "SECONDS",
+            description = "Warm-up time, which is not reported. Default: ${DEFAULT-VALUE}")
     double warmupSeconds = 5;
 
-    @Option(names = "--count", paramLabel = "N", description = "calls of each phase at most. Default: 1000000")
+    @Option(
+            names = "--count",
+            paramLabel = "N",
+            description = "Maximum number of calls per phase. Default: 1000000, or 4000 for nearly-full")
     long count;
 
-    @Option(names = "--pools", paramLabel = "N", description = "spread over the segments. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--pools",
+            paramLabel = "N",
+            description = "Number of pools, spread over the segments. Default: ${DEFAULT-VALUE}")
     int pools = 1;
 
-    @Option(names = "--subscribers", paramLabel = "N", description = "who hold an address before. Default: by workload")
+    @Option(
+            names = "--subscribers",
+            paramLabel = "N",
+            description =
+                    "Number of subscribers per pool to prepare before measuring. Default: depends on the workload")
     int subscribers;
 
-    @Option(names = "--connections", paramLabel = "N", description = "to each node. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--connections",
+            paramLabel = "N",
+            description = "Number of connections to each node. Default: ${DEFAULT-VALUE}")
     int connections = 2;
 
-    @Option(names = "--node", paramLabel = "NAME", description = "catchup: the node that goes. Default: not the owner")
+    @Option(
+            names = "--node",
+            paramLabel = "NAME",
+            description = "Node that the catchup workload stops. Default: one that does not lead the pool's segment")
     String node = "";
 
-    @Option(names = "--keep", description = "leave the pools (with --cluster: the data) where they are")
+    @Option(names = "--keep", description = "Keep the pools after the run or, with --cluster, the data directories.")
     boolean keep;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "write a page with curves, too")
+    @Option(names = "--html", paramLabel = "FILE", description = "Also write an HTML report with charts to FILE.")
     @Nullable
     Path html;
 
-    @Option(names = "--cluster", paramLabel = "N", description = "start N nodes on this machine for the run")
+    @Option(
+            names = "--cluster",
+            paramLabel = "N",
+            description = "Start a temporary cluster of N nodes on this machine.")
     int cluster;
 
-    @Option(names = "--segments", paramLabel = "N", description = "of --cluster. Default: as a node has them")
+    @Option(
+            names = "--segments",
+            paramLabel = "N",
+            description = "Number of segments for --cluster. Default: a node's default")
     int segments;
 
-    @Option(names = "--base-port", paramLabel = "PORT", description = "of --cluster. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--base-port",
+            paramLabel = "PORT",
+            description = "First port for --cluster. Default: ${DEFAULT-VALUE}")
     int basePort = 9700;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "of --cluster. Default: a temporary one")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Data directory for --cluster. Default: a temporary directory")
     @Nullable
     Path dir;
 
     @Override
     public Integer call() throws InterruptedException {
         if (workload == null) {
-            throw new CommandException(ExitCode.USAGE, "which workload? " + List.of(Workloads.values()));
+            throw new CommandException(
+                    ExitCode.USAGE, "Name one of these workloads: " + List.of(Workloads.values()) + ".");
         }
         Plan plan = plan(workload);
         ProgressLine progress = new ProgressLine(server.err(), Colors.detect().on());
@@ -131,17 +173,17 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     public Plan plan(Workloads chosen) {
-        require(durationSeconds >= 0 && durationSeconds <= 86_400, "--duration must be at most a day");
-        require(warmupSeconds >= 0 && warmupSeconds <= 3_600, "--warmup must be 0 to 3600 seconds");
-        require(count >= 0 && count <= 10_000_000, "--count must be at most 10000000");
-        require(inFlight >= 1 && inFlight <= 100_000, "--in-flight must be 1 to 100000");
-        require(pools >= 1 && pools <= 256, "--pools must be 1 to 256");
-        require(rate >= 0 && rate <= 10_000_000, "--rate must be at most 10000000");
-        require(connections >= 1 && connections <= 1_000, "--connections must be 1 to 1000");
-        require(subscribers >= 0 && subscribers <= 10_000_000, "--subscribers must be at most 10000000");
-        require(cluster >= 0 && cluster <= 9, "--cluster must be at most 9");
-        require(segments >= 0 && segments <= 64, "--segments must be 1 to 64");
-        require(segments == 0 || cluster > 0, "--segments is for the nodes of --cluster");
+        require(durationSeconds >= 0 && durationSeconds <= 86_400, "--duration must be between 0 and 86400 seconds.");
+        require(warmupSeconds >= 0 && warmupSeconds <= 3_600, "--warmup must be between 0 and 3600 seconds.");
+        require(count >= 0 && count <= 10_000_000, "--count must be between 0 and 10000000.");
+        require(inFlight >= 1 && inFlight <= 100_000, "--in-flight must be between 1 and 100000.");
+        require(pools >= 1 && pools <= 256, "--pools must be between 1 and 256.");
+        require(rate >= 0 && rate <= 10_000_000, "--rate must be between 0 and 10000000.");
+        require(connections >= 1 && connections <= 1_000, "--connections must be between 1 and 1000.");
+        require(subscribers >= 0 && subscribers <= 10_000_000, "--subscribers must be between 0 and 10000000.");
+        require(cluster >= 0 && cluster <= 9, "--cluster must be between 1 and 9.");
+        require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
+        require(segments == 0 || cluster > 0, "--segments requires --cluster.");
         Pace pace = rate > 0 ? new Pace.Open(rate, Math.max(1_024, inFlight)) : new Pace.Closed(inFlight);
         long calls = count > 0 ? count : chosen == Workloads.NEARLY_FULL ? COUNT_AT_LEVEL : COUNT;
         return new Plan(
@@ -173,7 +215,7 @@ public final class BenchCommand implements Callable<Integer> {
             try {
                 Files.writeString(html, ReportHtml.write(report));
             } catch (IOException e) {
-                throw new CommandException(ExitCode.FAILED, "cannot write " + html + ": " + e);
+                throw new CommandException(ExitCode.FAILED, "Cannot write " + html + ": " + e);
             }
         }
         if (server.json()) {

@@ -10,9 +10,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "echo",
         hidden = true,
-        description = "A gRPC server that does nothing, on loopback: a ceiling to compare with.")
+        description = "Run a gRPC echo server on the loopback interface.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus bench echo --port 9700"})
 public final class BenchEchoCommand implements Callable<Integer> {
-    @Option(names = "--port", paramLabel = "PORT", required = true, description = "to listen on")
+    @Option(names = "--port", paramLabel = "PORT", required = true, description = "Port to listen on.")
     int port;
 
     @Override

@@ -24,48 +24,64 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "peers",
         description = {
-            "The same job for Nexus and for other systems on this machine, one after the other.",
-            "What is not installed is left out; scripts/bench-peers --install installs it."
-        })
+            "Compare Nexus with etcd, Redis and PostgreSQL.",
+            "Runs the same job against each system in turn on this machine. A system that is not"
+                    + " installed is skipped; `scripts/bench-peers --install` installs them."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus bench peers", "  nexus bench peers --systems nexus,etcd --rounds 3 --json peers.json"})
 public final class BenchPeersCommand implements Callable<Integer> {
     @Option(
             names = "--systems",
             split = ",",
             paramLabel = "NAME",
-            description = "of ${COMPLETION-CANDIDATES}. Default: all of them")
+            description = "Systems to measure: ${COMPLETION-CANDIDATES}. Default: all")
     List<ComparedSystem> systems = List.of(ComparedSystem.values());
 
-    @Option(names = "--in-flight", paramLabel = "N", description = "calls at a time. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--in-flight",
+            paramLabel = "N",
+            description = "Number of concurrent calls. Default: ${DEFAULT-VALUE}")
     int inFlight = 64;
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
-            description = "of each system; others than Nexus get 20 at most, the echo 60. Default: ${DEFAULT-VALUE}")
+            description = "Warm-up time per system. The echo server gets at most 60 seconds, and other systems than"
+                    + " Nexus at most 20. Default: ${DEFAULT-VALUE}")
     double warmupSeconds = 60;
 
-    @Option(names = "--duration", paramLabel = "SECONDS", description = "of each round. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--duration",
+            paramLabel = "SECONDS",
+            description = "Maximum length of each round. Default: ${DEFAULT-VALUE}")
     double durationSeconds = 20;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "measure so many times after one warm-up; the median counts. Default: ${DEFAULT-VALUE}")
+            description = "Number of measurements after one warm-up. The median is reported. Default: ${DEFAULT-VALUE}")
     int rounds = 1;
 
-    @Option(names = "--pools", paramLabel = "N", description = "of Nexus, spread over the segments. Default: 1")
+    @Option(
+            names = "--pools",
+            paramLabel = "N",
+            description = "Number of Nexus pools, spread over the segments. Default: 1")
     int pools = 1;
 
-    @Option(names = "--segments", paramLabel = "N", description = "of Nexus. Default: as a node has them")
+    @Option(names = "--segments", paramLabel = "N", description = "Number of Nexus segments. Default: a node's default")
     int segments;
 
-    @Option(names = "--addresses", paramLabel = "N", description = "to measure with. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--addresses",
+            paramLabel = "N",
+            description = "Number of addresses to allocate from. Default: ${DEFAULT-VALUE}")
     int addresses = 1_500_000;
 
-    @Option(names = "--base-port", paramLabel = "PORT", description = "forty ports from here. Default: 9700")
+    @Option(names = "--base-port", paramLabel = "PORT", description = "First of 40 local ports to use. Default: 9700")
     int basePort = 9700;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "write the figures there, too")
+    @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to FILE as JSON.")
     @Nullable
     Path json;
 
@@ -75,13 +91,13 @@ public final class BenchPeersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        require(inFlight >= 1 && inFlight <= 1_000, "--in-flight must be 1 to 1000");
-        require(durationSeconds >= 0.1 && durationSeconds <= 3_600, "--duration must be 0.1 to 3600 seconds");
-        require(warmupSeconds >= 0 && warmupSeconds <= 3_600, "--warmup must be 0 to 3600 seconds");
-        require(addresses >= 1_000 && addresses <= 5_000_000, "--addresses must be 1000 to 5000000");
-        require(rounds >= 1 && rounds <= 99, "--rounds must be 1 to 99");
-        require(pools >= 1 && pools <= 256, "--pools must be 1 to 256");
-        require(segments >= 0 && segments <= 64, "--segments must be 1 to 64");
+        require(inFlight >= 1 && inFlight <= 1_000, "--in-flight must be between 1 and 1000.");
+        require(durationSeconds >= 0.1 && durationSeconds <= 3_600, "--duration must be between 0.1 and 3600 seconds.");
+        require(warmupSeconds >= 0 && warmupSeconds <= 3_600, "--warmup must be between 0 and 3600 seconds.");
+        require(addresses >= 1_000 && addresses <= 5_000_000, "--addresses must be between 1000 and 5000000.");
+        require(rounds >= 1 && rounds <= 99, "--rounds must be between 1 and 99.");
+        require(pools >= 1 && pools <= 256, "--pools must be between 1 and 256.");
+        require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
         CommandLine command = Objects.requireNonNull(spec).commandLine();
         RivalBenchmarks benchmarks = RivalBenchmarks.load();
         PeersOptions options = new PeersOptions(

@@ -1,4 +1,4 @@
-/** The benchmark commands. */
+/** The options of {@code nexus bench} and its subcommands. {@code io.nexus.cli.bench} implements them. */
 @NullMarked
 package io.nexus.cli.command.bench;
 

@@ -72,7 +72,7 @@ class ReportJsonTest {
         StringWriter text = new StringWriter();
         ReportText.print(report, new PrintWriter(text), new Colors(false));
         assertThat(text.toString())
-                .contains("verified 1 answers, 1 violations", "twice", "NO_LEADER", "all back", "n2");
+                .contains("verified 1 responses, 1 violations", "twice", "NO_LEADER", "all back", "n2");
     }
 
     @Test

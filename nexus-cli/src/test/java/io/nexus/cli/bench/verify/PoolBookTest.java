@@ -37,7 +37,7 @@ class PoolBookTest {
         book.found(1, List.of(answer("s1", "10.0.0.2")));
         book.nobody("s3", List.of());
         assertThat(book.address(2)).isEqualTo("10.0.0.255");
-        assertThat(verdict).hasToString("verified 5 answers, 0 violations");
+        assertThat(verdict).hasToString("verified 5 responses, 0 violations");
     }
 
     @Test

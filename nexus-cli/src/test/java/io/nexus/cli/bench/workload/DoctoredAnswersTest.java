@@ -106,7 +106,7 @@ class DoctoredAnswersTest {
         doctored.doubling = true;
         allocateForAll();
         assertThat(verdict.violations()).isEqualTo(1);
-        assertThat(verdict.first()).singleElement().asString().contains("10.0.0.76", "was given to");
+        assertThat(verdict.first()).singleElement().asString().contains("10.0.0.76", "was allocated to both");
     }
 
     @Test
