@@ -27,6 +27,8 @@ public record BenchRun(
         Workloads workload, Plan plan, List<String> servers, int connections, boolean keep, boolean cleanUp) {
 
     /**
+     * Connects to the cluster and runs the workload.
+     *
      * @param nodeSwitch stops and starts nodes, or null if the benchmark did not start the cluster
      */
     public BenchReport run(Watching watching, @Nullable NodeSwitch nodeSwitch) throws InterruptedException {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * if this JVM exits first.
  */
 public final class OwnCluster implements NodeSwitch, AutoCloseable {
-    private static final Duration READY_MAX = Duration.ofSeconds(180);
+    private static final Duration READY_MAX = Duration.ofMinutes(3);
 
     private final LocalCluster cluster;
     private final NodesDirectory dir;
@@ -39,6 +39,8 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
     }
 
     /**
+     * Starts the nodes with additional environment variables and waits until they are ready.
+     *
      * @param environment variables that the nodes get in addition to those of this process
      */
     public static OwnCluster start(

@@ -24,6 +24,8 @@ public record Baseline(String note, Map<Ratio, Entry> ratios) {
     public static final String SCHEMA = "nexus-bench-baseline/1";
 
     /**
+     * The stored value of one ratio.
+     *
      * @param tolerance the fraction of {@code value} by which a later measurement may be worse
      */
     public record Entry(double value, double tolerance) {}

@@ -151,6 +151,8 @@ public final class Fleet implements AutoCloseable {
     @FunctionalInterface
     public interface Target {
         /**
+         * Returns the destination of the call with the given sequence number.
+         *
          * @param pool the index of the pool among those of the run
          */
         Calls of(int pool, long number);

@@ -22,11 +22,15 @@ public interface Job {
         int slot();
 
         /**
+         * Completes the call as a success.
+         *
          * @param kind an index into {@link Job#kinds}
          */
         void succeeded(int kind);
 
         /**
+         * Completes the call as a failure.
+         *
          * @param reason a short label from a small set, by which failures are counted
          */
         void failed(int kind, String reason);

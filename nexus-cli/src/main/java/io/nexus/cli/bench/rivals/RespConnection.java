@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A pipelined connection to Redis, which sends commands without waiting for earlier replies. Callbacks run on the
  * reader thread. Commands sent from that thread are flushed together once no more input is available. Thread-safe.
+ *
+ * <p>This is hand-written because Lettuce uses about three times the CPU time per call, which Redis would lose on
+ * shared cores.
  */
 final class RespConnection implements AutoCloseable {
     private static final int BUFFER = 64 << 10;

@@ -28,7 +28,7 @@ final class SyncWorkload implements Workload {
         AtomicLong next = new AtomicLong();
         session.warmUp(Steps.of("allocate", ticket -> allocate(checked, next, ticket, List.of(), every)));
         List<String> owners = owners(session, checked); // Read after the warm-up: a new cluster still moves leaders.
-        List<VisibilityWatch> watches = watches(session, checked, owners);
+        List<VisibilityWatch> watches = watches(session, owners);
         Job job = Steps.of("allocate", ticket -> allocate(checked, next, ticket, watches, every));
         session.measure("sync", job, pace, new Bounds(plan.duration(), plan.count(), plan.drain()));
         session.watching().step("wait for the last writes to become visible");
@@ -47,7 +47,7 @@ final class SyncWorkload implements Workload {
         }
     }
 
-    private static List<VisibilityWatch> watches(Session session, CheckedCalls checked, List<String> owners) {
+    private static List<VisibilityWatch> watches(Session session, List<String> owners) {
         return session.fleet().nodes().stream()
                 .map(node -> new VisibilityWatch(node, session.fleet().calls(node), owned(node, owners)))
                 .toList();
