@@ -3,11 +3,11 @@ package io.nexus.cli.bench;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.fleet.FleetNode;
 import io.nexus.cli.bench.report.BenchReport;
-import io.nexus.cli.bench.verify.Verdict;
-import io.nexus.cli.bench.workload.NodeSwitch;
-import io.nexus.cli.bench.workload.Plan;
-import io.nexus.cli.bench.workload.Session;
-import io.nexus.cli.bench.workload.Watching;
+import io.nexus.cli.bench.verify.Verification;
+import io.nexus.cli.bench.workload.NodeControl;
+import io.nexus.cli.bench.workload.ProgressListener;
+import io.nexus.cli.bench.workload.WorkloadContext;
+import io.nexus.cli.bench.workload.WorkloadPlan;
 import io.nexus.cli.bench.workload.Workloads;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -24,27 +24,27 @@ import org.jspecify.annotations.Nullable;
  * @param cleanUp false if the cluster is discarded after the run, which makes deleting its pools unnecessary
  */
 public record BenchRun(
-        Workloads workload, Plan plan, List<String> servers, int connections, boolean keep, boolean cleanUp) {
+        Workloads workload, WorkloadPlan plan, List<String> servers, int connections, boolean keep, boolean cleanUp) {
 
     /**
      * Connects to the cluster and runs the workload.
      *
-     * @param nodeSwitch stops and starts nodes, or null if the benchmark did not start the cluster
+     * @param nodeControl stops and starts nodes, or null if the benchmark did not start the cluster
      */
-    public BenchReport run(Watching watching, @Nullable NodeSwitch nodeSwitch) throws InterruptedException {
-        try (Fleet fleet = Fleet.open(servers, connections, plan.carriage(), plan.timeout())) {
+    public BenchReport run(ProgressListener progress, @Nullable NodeControl nodeControl) throws InterruptedException {
+        try (Fleet fleet = Fleet.open(servers, connections, plan.callMode(), plan.timeout())) {
             BenchReport report = new BenchReport(
                     workload.toString(),
                     Instant.now(),
                     options(),
                     fleet.nodes().stream().map(FleetNode::name).toList(),
-                    new Verdict());
-            Session session = new Session(fleet, plan, report, watching, nodeSwitch);
+                    new Verification());
+            WorkloadContext context = new WorkloadContext(fleet, plan, report, progress, nodeControl);
             try {
-                workload.make().run(session);
+                workload.create().run(context);
             } finally {
                 if (cleanUp && !keep) {
-                    session.cleanUp();
+                    context.cleanUp();
                 }
             }
             return report;
@@ -54,7 +54,7 @@ public record BenchRun(
     private Map<String, Object> options() {
         Map<String, Object> options = new LinkedHashMap<>();
         options.put("target", plan.target());
-        options.put("calls", plan.carriage().name());
+        options.put("calls", plan.callMode().name());
         options.put("connections", connections);
         options.put("duration_seconds", plan.duration().toMillis() / 1e3);
         options.put("warmup_seconds", plan.warmup().toMillis() / 1e3);

@@ -21,7 +21,7 @@ record NodesDirectory(Path path, int nodes, boolean isNew) {
     /**
      * Prepares {@code dir}, or a temporary directory if it is null. Refuses a directory that already holds node data.
      */
-    static NodesDirectory take(@Nullable Path dir, int nodes) {
+    static NodesDirectory prepare(@Nullable Path dir, int nodes) {
         try {
             if (dir == null) {
                 return new NodesDirectory(Files.createTempDirectory("nexus-bench"), nodes, true);

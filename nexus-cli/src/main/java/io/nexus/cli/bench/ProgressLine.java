@@ -1,7 +1,7 @@
 package io.nexus.cli.bench;
 
 import io.nexus.cli.bench.load.LoadResult;
-import io.nexus.cli.bench.workload.Watching;
+import io.nexus.cli.bench.workload.ProgressListener;
 import java.io.PrintWriter;
 import java.util.Locale;
 
@@ -9,8 +9,8 @@ import java.util.Locale;
  * Shows the progress of a run. On a terminal it redraws one line; elsewhere it prints a line every few seconds. Not
  * thread-safe.
  */
-public final class ProgressLine implements Watching {
-    private static final int EVERY = 5;
+public final class ProgressLine implements ProgressListener {
+    private static final int TICKS_PER_LINE = 5;
 
     private final PrintWriter out;
     private final boolean terminal;
@@ -22,24 +22,24 @@ public final class ProgressLine implements Watching {
     }
 
     @Override
-    public void step(String what) {
+    public void step(String label) {
         ticks = 0;
-        show(what + " ...", !terminal);
+        show(label + " ...", !terminal);
     }
 
     @Override
-    public void tick(String what, LoadResult.Tick tick, long done, long failed) {
+    public void tick(String label, LoadResult.Tick tick, long done, long failed) {
         show(
                 String.format(
                         Locale.ROOT,
                         "%-18s %5.0f s  %,9.0f/s  p99 %,8.1f ms  %,d done, %,d failed",
-                        what,
+                        label,
                         tick.atSeconds(),
                         tick.perSecond(),
                         tick.p99Millis(),
                         done,
                         failed),
-                ++ticks % EVERY == 0);
+                ++ticks % TICKS_PER_LINE == 0);
     }
 
     /** Erases the progress line, so that other output can follow. */
@@ -50,10 +50,10 @@ public final class ProgressLine implements Watching {
         }
     }
 
-    private void show(String line, boolean inFull) {
+    private void show(String line, boolean printWhenPiped) {
         if (terminal) {
             out.print("\r" + line + "\u001b[K");
-        } else if (inFull) {
+        } else if (printWhenPiped) {
             out.println(line);
         }
         out.flush();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.cli.bench.fleet.CallMode;
+import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
-import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.bench.report.BenchReport;
-import io.nexus.cli.bench.workload.Plan;
-import io.nexus.cli.bench.workload.Watching;
+import io.nexus.cli.bench.workload.ProgressListener;
+import io.nexus.cli.bench.workload.WorkloadPlan;
 import io.nexus.cli.bench.workload.Workloads;
 import io.nexus.cli.local.EmbeddedNode;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class BenchRunTest {
     private static EmbeddedNode node;
     private static String server;
 
-    private static final Watching NOBODY = new Watching() {
+    private static final ProgressListener NOBODY = new ProgressListener() {
         @Override
         public void step(String what) {}
 
@@ -51,16 +51,16 @@ class BenchRunTest {
         node.close();
     }
 
-    private static Plan plan(Pace pace, long count, int pools) {
+    private static WorkloadPlan plan(LoadModel pace, long count, int pools) {
         return plan(CallMode.unary, pace, count, pools);
     }
 
-    private static Plan plan(CallMode carriage, Pace pace, long count, int pools) {
+    private static WorkloadPlan plan(CallMode carriage, LoadModel pace, long count, int pools) {
         return plan("any", carriage, pace, count, pools);
     }
 
-    private static Plan plan(String target, CallMode carriage, Pace pace, long count, int pools) {
-        return new Plan(
+    private static WorkloadPlan plan(String target, CallMode carriage, LoadModel pace, long count, int pools) {
+        return new WorkloadPlan(
                 target,
                 carriage,
                 pace,
@@ -73,20 +73,20 @@ class BenchRunTest {
                 "");
     }
 
-    private static BenchReport run(Workloads workload, Plan plan) throws InterruptedException {
+    private static BenchReport run(Workloads workload, WorkloadPlan plan) throws InterruptedException {
         return new BenchRun(workload, plan, List.of(server), 1, false, true).run(NOBODY, null);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"ALLOCATE", "RENEW", "CHURN", "LOOKUP", "MIXED", "STORM", "WHOHAD"})
     void workload_isAnsweredVerifiedAndCleanedUpAfter(Workloads workload) throws InterruptedException {
-        BenchReport report = run(workload, plan(new Pace.Closed(8), 60, 2));
+        BenchReport report = run(workload, plan(new LoadModel.Closed(8), 60, 2));
         assertThat(report.phases()).isNotEmpty().allSatisfy(phase -> {
             assertThat(phase.result().succeeded()).isPositive();
             assertThat(phase.result().failures()).as(phase.name()).isEmpty();
         });
-        assertThat(report.verdict().answers()).isPositive();
-        assertThat(report.verdict().first()).isEmpty();
+        assertThat(report.verification().responses()).isPositive();
+        assertThat(report.verification().firstViolations()).isEmpty();
         assertThat(report.notes())
                 .noneMatch(note -> note.contains("subscribers reconnected")); // others are of the machine
         assertThat(pools()).isEmpty();
@@ -96,30 +96,30 @@ class BenchRunTest {
     @ParameterizedTest
     @EnumSource(names = {"ALLOCATE", "CHURN", "LOOKUP"})
     void streamedCalls_areAnsweredAndVerifiedAlike(Workloads workload) throws InterruptedException {
-        BenchReport report = run(workload, plan(CallMode.streamed, new Pace.Closed(32), 500, 2));
+        BenchReport report = run(workload, plan(CallMode.streamed, new LoadModel.Closed(32), 500, 2));
         assertThat(report.phases()).isNotEmpty().allSatisfy(phase -> {
             assertThat(phase.result().succeeded()).isPositive();
             assertThat(phase.result().failures()).as(phase.name()).isEmpty();
         });
-        assertThat(report.verdict().first()).isEmpty();
+        assertThat(report.verification().firstViolations()).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
     void callsOfTheClientLibrary_areAnsweredAndVerifiedAlike(CallMode carriage) throws InterruptedException {
         for (Workloads workload : List.of(Workloads.CHURN, Workloads.LOOKUP, Workloads.WHOHAD)) {
-            BenchReport report = run(workload, plan("client", carriage, new Pace.Closed(32), 500, 2));
+            BenchReport report = run(workload, plan("client", carriage, new LoadModel.Closed(32), 500, 2));
             assertThat(report.phases()).isNotEmpty().allSatisfy(phase -> {
                 assertThat(phase.result().succeeded()).isPositive();
                 assertThat(phase.result().failures()).as(phase.name()).isEmpty();
             });
-            assertThat(report.verdict().first()).isEmpty();
+            assertThat(report.verification().firstViolations()).isEmpty();
         }
     }
 
     @Test
     void sync_seesEveryFollowedWrite() throws InterruptedException {
-        BenchReport report = run(Workloads.SYNC, plan(new Pace.Open(50, 64), 50, 1));
+        BenchReport report = run(Workloads.SYNC, plan(new LoadModel.Open(50, 64), 50, 1));
         assertThat(report.visibility()).singleElement().satisfies(row -> {
             assertThat(row.role()).isEqualTo("owner");
             assertThat(row.samples()).isEqualTo(25);
@@ -129,12 +129,12 @@ class BenchRunTest {
 
     @Test
     void nearlyFull_measuresEachLevelAndTheRefusals() throws InterruptedException {
-        BenchReport report = run(Workloads.NEARLY_FULL, plan(new Pace.Closed(8), 60, 1));
+        BenchReport report = run(Workloads.NEARLY_FULL, plan(new LoadModel.Closed(8), 60, 1));
         assertThat(report.phases())
                 .extracting(BenchReport.Phase::name)
                 .containsExactly("10.0 % full", "50.0 % full", "90.0 % full", "99.0 % full", "99.9 % full", "full");
         assertThat(report.phases().get(5).result().succeeded()).isEqualTo(60);
-        assertThat(report.verdict().first()).isEmpty();
+        assertThat(report.verification().firstViolations()).isEmpty();
     }
 
     private static List<String> pools() {

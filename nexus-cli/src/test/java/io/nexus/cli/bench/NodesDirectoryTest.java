@@ -18,7 +18,7 @@ class NodesDirectoryTest {
     void directoryThatWasThere_keepsWhatIsNotOfTheNodes() throws IOException {
         Path letters = Files.writeString(dir.resolve("letters.txt"), "dear Anna");
         Path other = Files.createDirectory(dir.resolve("n3"));
-        NodesDirectory nodes = NodesDirectory.take(dir, 2);
+        NodesDirectory nodes = NodesDirectory.prepare(dir, 2);
         run(nodes);
         nodes.remove();
         assertThat(dir).isDirectoryNotContaining("glob:**/n[12]");
@@ -28,7 +28,7 @@ class NodesDirectoryTest {
 
     @Test
     void emptyDirectoryThatWasThere_stays() throws IOException {
-        NodesDirectory nodes = NodesDirectory.take(dir, 2);
+        NodesDirectory nodes = NodesDirectory.prepare(dir, 2);
         run(nodes);
         nodes.remove();
         assertThat(dir).isEmptyDirectory();
@@ -36,11 +36,11 @@ class NodesDirectoryTest {
 
     @Test
     void newDirectory_goesAgain_unlessSomebodyUsesIt() throws IOException {
-        NodesDirectory fresh = NodesDirectory.take(dir.resolve("fresh"), 2);
+        NodesDirectory fresh = NodesDirectory.prepare(dir.resolve("fresh"), 2);
         run(fresh);
         fresh.remove();
         assertThat(fresh.path()).doesNotExist();
-        NodesDirectory used = NodesDirectory.take(dir.resolve("used"), 2);
+        NodesDirectory used = NodesDirectory.prepare(dir.resolve("used"), 2);
         Path note = Files.writeString(used.path().resolve("note"), "mine");
         used.remove();
         assertThat(note).exists();
@@ -49,7 +49,7 @@ class NodesDirectoryTest {
     @Test
     void dataOfAnyNode_isLeftAlone() throws IOException {
         Files.createDirectory(dir.resolve("n2"));
-        assertThatThrownBy(() -> NodesDirectory.take(dir, 2))
+        assertThatThrownBy(() -> NodesDirectory.prepare(dir, 2))
                 .isInstanceOf(CommandException.class)
                 .hasMessageContaining("already contains a node's data");
     }

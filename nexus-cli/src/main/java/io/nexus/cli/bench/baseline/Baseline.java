@@ -64,12 +64,12 @@ public record Baseline(String note, Map<Ratio, Entry> ratios) {
 
     /** Returns a baseline with the measured values and this baseline's tolerances. */
     public Baseline with(String newNote, Map<Ratio, Double> measured) {
-        Map<Ratio, Entry> fresh = new EnumMap<>(Ratio.class);
+        Map<Ratio, Entry> updated = new EnumMap<>(Ratio.class);
         measured.forEach((ratio, value) -> {
-            Entry before = ratios.get(ratio);
-            fresh.put(ratio, new Entry(value, before == null ? ratio.tolerance() : before.tolerance()));
+            Entry previous = ratios.get(ratio);
+            updated.put(ratio, new Entry(value, previous == null ? ratio.tolerance() : previous.tolerance()));
         });
-        return new Baseline(newNote, fresh);
+        return new Baseline(newNote, updated);
     }
 
     public String json() {

@@ -42,22 +42,23 @@ public final class BaselineCheck {
     /** Prints the table and returns whether any ratio is outside its tolerance. */
     private static boolean show(Map<Ratio, Double> measured, Baseline baseline, PrintWriter out) {
         Table table = new Table("RATIO", "MEASURED", "BASELINE", "TOLERANCE", "", "MEANING");
-        boolean worse = false;
+        boolean anyRegressed = false;
         for (Ratio ratio : Ratio.all()) {
             double value = measured.getOrDefault(ratio, Double.NaN);
             Baseline.Entry base = baseline.ratios().get(ratio);
-            boolean bad = base != null && (Double.isNaN(value) || ratio.worse(value, base.value(), base.tolerance()));
-            worse |= bad;
+            boolean regressed =
+                    base != null && (Double.isNaN(value) || ratio.worse(value, base.value(), base.tolerance()));
+            anyRegressed |= regressed;
             table.row(
                     ratio.name(),
                     String.format(Locale.ROOT, "%.3f", value),
                     base == null ? "-" : String.format(Locale.ROOT, "%.3f", base.value()),
                     base == null ? "-" : String.format(Locale.ROOT, "%.0f %%", base.tolerance() * 100),
-                    base == null ? "new" : bad ? "WORSE" : "ok",
+                    base == null ? "new" : regressed ? "WORSE" : "ok",
                     ratio.meaning());
         }
         table.print(out, Colors.detect());
-        return worse;
+        return anyRegressed;
     }
 
     private static void save(Path file, Baseline baseline) {

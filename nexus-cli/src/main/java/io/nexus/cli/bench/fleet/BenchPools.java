@@ -4,8 +4,8 @@ import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.cli.bench.verify.PoolBook;
-import io.nexus.cli.bench.verify.Verdict;
+import io.nexus.cli.bench.verify.PoolLedger;
+import io.nexus.cli.bench.verify.Verification;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.util.ArrayList;
@@ -17,26 +17,27 @@ import java.util.function.IntPredicate;
 
 /**
  * Creates and deletes the pools of one run. They share a new address space, so they cannot overlap the cluster's real
- * pools, and each has a {@link PoolBook} that checks the responses.
+ * pools, and each has a {@link PoolLedger} that checks the responses.
  */
 public final class BenchPools {
-    private static final long BASE = 10L << 24;
+    private static final long FIRST_ADDRESS = 10L << 24;
     private static final int UNITS_MAX = 1 << 24;
     private static final int UNITS_MIN = 256;
     /** The network, broadcast and default gateway addresses. */
-    private static final int RESERVED = 3;
+    private static final int RESERVED_ADDRESSES = 3;
 
     private final Fleet fleet;
-    private final Verdict verdict;
-    private final String run = String.format("%08x", ThreadLocalRandom.current().nextInt());
-    private final List<PoolBook> books = new ArrayList<>();
+    private final Verification verification;
+    private final String runId =
+            String.format("%08x", ThreadLocalRandom.current().nextInt());
+    private final List<PoolLedger> ledgers = new ArrayList<>();
     private final Map<String, Pool> pools = new HashMap<>();
-    private long nextBase = BASE;
-    private int tried;
+    private long nextBase = FIRST_ADDRESS;
+    private int nextPoolNumber;
 
-    public BenchPools(Fleet fleet, Verdict verdict) {
+    public BenchPools(Fleet fleet, Verification verification) {
         this.fleet = fleet;
-        this.verdict = verdict;
+        this.verification = verification;
     }
 
     /**
@@ -45,24 +46,24 @@ public final class BenchPools {
      * @param addressesEach the minimum number of allocatable addresses per pool
      * @param subscribersEach the number of distinct subscribers that may use each pool
      */
-    public List<PoolBook> create(int count, long addressesEach, long subscribersEach) {
+    public List<PoolLedger> create(int count, long addressesEach, long subscribersEach) {
         int segments = Math.max(1, fleet.status().getSegmentsCount() - 1);
-        List<PoolBook> made = new ArrayList<>();
+        List<PoolLedger> created = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            int full = (i + segments) / segments;
-            made.add(createWhere(
+            int maxPerSegment = (i + segments) / segments;
+            created.add(createWhere(
                     addressesEach,
                     subscribersEach,
                     segment -> pools.values().stream()
                                     .filter(pool -> pool.getSegment() == segment)
                                     .count()
-                            < full));
+                            < maxPerSegment));
         }
-        return made;
+        return created;
     }
 
     /** Creates a pool in the same segment as {@code other}. */
-    public PoolBook createBeside(PoolBook other, long subscribers) {
+    public PoolLedger createInSameSegment(PoolLedger other, long subscribers) {
         int wanted = pool(other).getSegment();
         return createWhere(subscribers, subscribers, segment -> segment == wanted);
     }
@@ -70,19 +71,19 @@ public final class BenchPools {
     /**
      * A pool's id determines its segment, so this tries new ids until the segment fits, and gives up after 60 retries.
      */
-    private PoolBook createWhere(long addresses, long subscribers, IntPredicate fits) {
+    private PoolLedger createWhere(long addresses, long subscribers, IntPredicate fits) {
         int units = units(addresses);
         long base = (nextBase + units - 1) & -units; // A CIDR block starts at a multiple of its size.
         nextBase = base + units;
-        if (nextBase - BASE > UNITS_MAX) {
+        if (nextBase - FIRST_ADDRESS > UNITS_MAX) {
             throw new CommandException(
                     ExitCode.USAGE,
                     "The run needs more than 16 million addresses. Use a smaller --count or fewer --pools.");
         }
         for (int tries = 0; ; tries++) {
-            Pool pool = createOne("bench-" + run + "-" + tried++, base, units);
+            Pool pool = createOne("bench-" + runId + "-" + nextPoolNumber++, base, units);
             if (fits.test(pool.getSegment()) || tries == 60) {
-                return open(pool, base, units, (int) subscribers);
+                return register(pool, base, units, (int) subscribers);
             }
             fleet.admin().deletePool(pool.getSpec().getId()).join();
         }
@@ -91,66 +92,67 @@ public final class BenchPools {
     private Pool createOne(String id, long base, int units) {
         PoolSpec spec = PoolSpec.newBuilder()
                 .setId(id)
-                .setSpace("bench-" + run)
-                .setCidr(PoolBook.text(base) + "/" + (32 - Integer.numberOfTrailingZeros(units)))
-                .setGateway(PoolBook.text(base + 1))
+                .setSpace("bench-" + runId)
+                .setCidr(PoolLedger.formatAddress(base) + "/" + (32 - Integer.numberOfTrailingZeros(units)))
+                .setGateway(PoolLedger.formatAddress(base + 1))
                 .build();
-        return Fleet.answered(() -> fleet.admin()
+        return Fleet.await(() -> fleet.admin()
                 .createPool(CreatePoolRequest.newBuilder().setSpec(spec).build())
                 .join());
     }
 
-    private PoolBook open(Pool pool, long base, int units, int subscribers) {
+    private PoolLedger register(Pool pool, long base, int units, int subscribers) {
         String id = pool.getSpec().getId();
-        PoolBook book = new PoolBook(id, pool.getSpec().getSpace(), base, units, id + "-s", subscribers, verdict);
+        PoolLedger ledger =
+                new PoolLedger(id, pool.getSpec().getSpace(), base, units, id + "-s", subscribers, verification);
         pools.put(id, pool);
-        books.add(book);
-        return book;
+        ledgers.add(ledger);
+        return ledger;
     }
 
     static int units(long subscribers) {
-        if (subscribers < 1 || subscribers > UNITS_MAX - RESERVED) {
+        if (subscribers < 1 || subscribers > UNITS_MAX - RESERVED_ADDRESSES) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "A benchmark pool must have 1 to " + (UNITS_MAX - RESERVED) + " addresses, but the run needs "
-                            + subscribers + ". Adjust --count or --subscribers.");
+                    "A benchmark pool must have 1 to " + (UNITS_MAX - RESERVED_ADDRESSES)
+                            + " addresses, but the run needs " + subscribers + ". Adjust --count or --subscribers.");
         }
-        return Math.max(UNITS_MIN, Integer.highestOneBit((int) subscribers + RESERVED - 1) << 1);
+        return Math.max(UNITS_MIN, Integer.highestOneBit((int) subscribers + RESERVED_ADDRESSES - 1) << 1);
     }
 
-    public List<PoolBook> books() {
-        return List.copyOf(books);
+    public List<PoolLedger> ledgers() {
+        return List.copyOf(ledgers);
     }
 
     /** Returns the pool as it was at its creation. */
-    public Pool pool(PoolBook book) {
-        Pool pool = pools.get(book.pool());
+    public Pool pool(PoolLedger ledger) {
+        Pool pool = pools.get(ledger.pool());
         if (pool == null) {
-            throw new IllegalArgumentException("This run did not create pool " + book.pool());
+            throw new IllegalArgumentException("This run did not create pool " + ledger.pool());
         }
         return pool;
     }
 
     /** Returns the node id of the current leader of the pool's segment. */
-    public String owner(PoolBook book) {
-        return now(book).getOwner();
+    public String leaderId(PoolLedger ledger) {
+        return fetch(ledger).getOwner();
     }
 
     /** Fetches the pool's current state from the cluster. */
-    public Pool now(PoolBook book) {
-        return Fleet.answered(() -> fleet.admin().getPool(book.pool()).join());
+    public Pool fetch(PoolLedger ledger) {
+        return Fleet.await(() -> fleet.admin().getPool(ledger.pool()).join());
     }
 
     /** Deletes the pools, whose allocations must have been released. Returns a note for each pool that remains. */
     public List<String> delete() {
-        List<String> left = new ArrayList<>();
-        for (PoolBook book : books) {
+        List<String> notes = new ArrayList<>();
+        for (PoolLedger ledger : ledgers) {
             try {
-                Fleet.answered(() -> fleet.admin().deletePool(book.pool()).join());
+                Fleet.await(() -> fleet.admin().deletePool(ledger.pool()).join());
             } catch (NexusClientException e) {
-                left.add("Pool " + book.pool() + " could not be deleted: " + e.getMessage());
+                notes.add("Pool " + ledger.pool() + " could not be deleted: " + e.getMessage());
             }
         }
-        return left;
+        return notes;
     }
 }

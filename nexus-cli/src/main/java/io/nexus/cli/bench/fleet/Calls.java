@@ -22,16 +22,16 @@ import java.util.function.Consumer;
  * method returns.
  */
 public interface Calls {
-    void allocate(AllocateRequest request, Consumer<AllocateResponse> onAnswer, Consumer<Throwable> onFailure);
+    void allocate(AllocateRequest request, Consumer<AllocateResponse> onResponse, Consumer<Throwable> onFailure);
 
-    void release(ReleaseRequest request, Consumer<ReleaseResponse> onAnswer, Consumer<Throwable> onFailure);
+    void release(ReleaseRequest request, Consumer<ReleaseResponse> onResponse, Consumer<Throwable> onFailure);
 
-    void renew(RenewRequest request, Consumer<RenewResponse> onAnswer, Consumer<Throwable> onFailure);
+    void renew(RenewRequest request, Consumer<RenewResponse> onResponse, Consumer<Throwable> onFailure);
 
-    void lookup(LookupRequest request, Consumer<LookupResponse> onAnswer, Consumer<Throwable> onFailure);
+    void lookup(LookupRequest request, Consumer<LookupResponse> onResponse, Consumer<Throwable> onFailure);
 
-    void lookupByIp(LookupByIPRequest request, Consumer<LookupResponse> onAnswer, Consumer<Throwable> onFailure);
+    void lookupByIp(LookupByIPRequest request, Consumer<LookupResponse> onResponse, Consumer<Throwable> onFailure);
 
     /** Always uses a unary call, whatever the transport of the other methods. */
-    void whoHad(WhoHadRequest request, Consumer<WhoHadResponse> onAnswer, Consumer<Throwable> onFailure);
+    void whoHad(WhoHadRequest request, Consumer<WhoHadResponse> onResponse, Consumer<Throwable> onFailure);
 }

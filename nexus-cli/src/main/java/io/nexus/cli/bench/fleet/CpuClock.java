@@ -76,11 +76,11 @@ public final class CpuClock {
     }
 
     static OptionalDouble parse(String metrics) {
-        String wanted = MetricNames.PROCESS_CPU + " ";
+        String prefix = MetricNames.PROCESS_CPU + " ";
         return metrics.lines()
-                .filter(line -> line.startsWith(wanted))
+                .filter(line -> line.startsWith(prefix))
                 .mapToDouble(line ->
-                        Double.parseDouble(line.substring(wanted.length()).strip()))
+                        Double.parseDouble(line.substring(prefix.length()).strip()))
                 .findFirst();
     }
 }

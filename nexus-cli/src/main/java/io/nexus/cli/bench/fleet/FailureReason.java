@@ -8,7 +8,7 @@ public final class FailureReason {
 
     /** Returns the node's error reason (see {@code docs/reference/errors.md}), or else the gRPC status code. */
     public static String of(Throwable failure) {
-        Failure told = Failure.of(failure, true);
-        return told.reason().isEmpty() ? told.code().name() : told.reason();
+        Failure decoded = Failure.of(failure, true);
+        return decoded.reason().isEmpty() ? decoded.code().name() : decoded.reason();
     }
 }

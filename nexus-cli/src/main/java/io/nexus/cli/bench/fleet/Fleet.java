@@ -16,11 +16,11 @@ import java.util.concurrent.CompletionException;
 /** The nodes of the cluster under test and the connections to them. Thread-safe once {@link #open} has returned. */
 public final class Fleet implements AutoCloseable {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
-    private static final int ANSWER_BYTES_MAX = 16 << 20;
+    private static final int RESPONSE_BYTES_MAX = 16 << 20;
 
     private final StatusResponse status;
     private final List<FleetNode> nodes;
-    private final List<FleetNode> entrances;
+    private final List<FleetNode> roundRobinNodes;
     private final Map<String, List<ManagedChannel>> connections = new LinkedHashMap<>();
     private final Map<String, Calls> calls = new LinkedHashMap<>();
     private final NexusClient admin;
@@ -29,12 +29,12 @@ public final class Fleet implements AutoCloseable {
     private Fleet(
             StatusResponse status,
             List<FleetNode> nodes,
-            List<FleetNode> entrances,
+            List<FleetNode> roundRobinNodes,
             NexusClient admin,
             LibraryCalls library) {
         this.status = status;
         this.nodes = nodes;
-        this.entrances = entrances;
+        this.roundRobinNodes = roundRobinNodes;
         this.admin = admin;
         this.library = library;
     }
@@ -45,38 +45,38 @@ public final class Fleet implements AutoCloseable {
      * @param servers the addresses to contact. If there are several, the target "any" rotates over these nodes only;
      *     with one address it rotates over all members.
      * @param connectionsEach the number of connections to each node
-     * @param carriage the transport of the measured calls
+     * @param callMode the transport of the measured calls
      * @param timeout the timeout of each measured call
      */
-    public static Fleet open(List<String> servers, int connectionsEach, CallMode carriage, Duration timeout) {
+    public static Fleet open(List<String> servers, int connectionsEach, CallMode callMode, Duration timeout) {
         NexusClient admin = new NexusClient(servers, ADMIN_TIMEOUT);
-        StatusResponse status = answered(() -> admin.status().join());
+        StatusResponse status = await(() -> admin.status().join());
         List<FleetNode> nodes = new ArrayList<>();
         status.getNodesList()
                 .forEach(node -> nodes.add(
                         new FleetNode(node.getNodeId(), node.getName(), node.getGrpcAddr(), node.getHttpAddr())));
-        List<FleetNode> all = nodes.size() > 1 ? nodes : List.of(only(nodes, status, servers.get(0)));
-        List<FleetNode> given =
+        List<FleetNode> all = nodes.size() > 1 ? nodes : List.of(singleNode(nodes, status, servers.get(0)));
+        List<FleetNode> listed =
                 all.stream().filter(node -> servers.contains(node.grpc())).toList();
         Fleet fleet = new Fleet(
                 status,
                 List.copyOf(all),
-                servers.size() > 1 && !given.isEmpty() ? given : all,
+                servers.size() > 1 && !listed.isEmpty() ? listed : all,
                 admin,
-                new LibraryCalls(servers, carriage, timeout));
+                new LibraryCalls(servers, callMode, timeout));
         for (FleetNode node : all) {
             List<ManagedChannel> channels = new ArrayList<>();
             for (int i = 0; i < connectionsEach; i++) {
                 channels.add(connect(node.grpc()));
             }
             fleet.connections.put(node.id(), channels);
-            fleet.calls.put(node.id(), carriage.over(channels, timeout));
+            fleet.calls.put(node.id(), callMode.over(channels, timeout));
         }
         return fleet;
     }
 
     /** Describes a single-node cluster, using the address at which the node was reached. */
-    private static FleetNode only(List<FleetNode> nodes, StatusResponse status, String server) {
+    private static FleetNode singleNode(List<FleetNode> nodes, StatusResponse status, String server) {
         return nodes.isEmpty()
                 ? new FleetNode(status.getNodeId(), "n1", server, "")
                 : new FleetNode(
@@ -91,7 +91,7 @@ public final class Fleet implements AutoCloseable {
         return ManagedChannelBuilder.forTarget("dns:///" + server)
                 .usePlaintext()
                 .directExecutor()
-                .maxInboundMessageSize(ANSWER_BYTES_MAX)
+                .maxInboundMessageSize(RESPONSE_BYTES_MAX)
                 .build();
     }
 
@@ -134,17 +134,17 @@ public final class Fleet implements AutoCloseable {
      */
     public Target target(String name, BenchPools pools) {
         if (name.equals("any")) {
-            List<Calls> all = entrances.stream().map(this::calls).toList();
+            List<Calls> all = roundRobinNodes.stream().map(this::calls).toList();
             return (pool, number) -> all.get((int) (number % all.size()));
         }
         if (name.equals("owner")) {
-            List<Calls> owners = pools.books().stream()
-                    .map(book -> calls(node(pools.owner(book))))
+            List<Calls> leaders = pools.ledgers().stream()
+                    .map(ledger -> calls(node(pools.leaderId(ledger))))
                     .toList();
-            return (pool, number) -> owners.get(pool);
+            return (pool, number) -> leaders.get(pool);
         }
-        Calls one = name.equals("client") ? library : calls(node(name));
-        return (pool, number) -> one;
+        Calls fixed = name.equals("client") ? library : calls(node(name));
+        return (pool, number) -> fixed;
     }
 
     /** Chooses the node for each call. */
@@ -159,7 +159,7 @@ public final class Fleet implements AutoCloseable {
     }
 
     /** Runs a blocking call of the admin client and unwraps the {@link CompletionException} of a failure. */
-    public static <R> R answered(java.util.function.Supplier<R> call) {
+    public static <R> R await(java.util.function.Supplier<R> call) {
         try {
             return call.get();
         } catch (CompletionException e) {

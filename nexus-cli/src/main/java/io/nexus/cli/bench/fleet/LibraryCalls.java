@@ -25,54 +25,56 @@ import org.jspecify.annotations.Nullable;
  * segment and, where that is safe, retries within the call's timeout. Thread-safe.
  */
 final class LibraryCalls implements Calls, AutoCloseable {
-    private static final int UNDER_WAY_MAX = 100_000;
+    private static final int IN_FLIGHT_MAX = 100_000;
 
     private final NexusClient client;
     private final @Nullable NexusStream stream;
 
-    LibraryCalls(List<String> servers, CallMode carriage, Duration timeout) {
-        this.client = new NexusClient(ClientSettings.of(servers, timeout).withUnderWayMax(UNDER_WAY_MAX));
-        this.stream = carriage == CallMode.streamed ? client.stream() : null;
+    LibraryCalls(List<String> servers, CallMode callMode, Duration timeout) {
+        this.client = new NexusClient(ClientSettings.of(servers, timeout).withUnderWayMax(IN_FLIGHT_MAX));
+        this.stream = callMode == CallMode.streamed ? client.stream() : null;
     }
 
     @Override
-    public void allocate(AllocateRequest request, Consumer<AllocateResponse> onAnswer, Consumer<Throwable> onFailure) {
-        end(stream == null ? client.allocate(request) : stream.allocate(request), onAnswer, onFailure);
+    public void allocate(
+            AllocateRequest request, Consumer<AllocateResponse> onResponse, Consumer<Throwable> onFailure) {
+        forward(stream == null ? client.allocate(request) : stream.allocate(request), onResponse, onFailure);
     }
 
     @Override
-    public void release(ReleaseRequest request, Consumer<ReleaseResponse> onAnswer, Consumer<Throwable> onFailure) {
-        end(stream == null ? client.release(request) : stream.release(request), onAnswer, onFailure);
+    public void release(ReleaseRequest request, Consumer<ReleaseResponse> onResponse, Consumer<Throwable> onFailure) {
+        forward(stream == null ? client.release(request) : stream.release(request), onResponse, onFailure);
     }
 
     @Override
-    public void renew(RenewRequest request, Consumer<RenewResponse> onAnswer, Consumer<Throwable> onFailure) {
-        end(stream == null ? client.renew(request) : stream.renew(request), onAnswer, onFailure);
+    public void renew(RenewRequest request, Consumer<RenewResponse> onResponse, Consumer<Throwable> onFailure) {
+        forward(stream == null ? client.renew(request) : stream.renew(request), onResponse, onFailure);
     }
 
     @Override
-    public void lookup(LookupRequest request, Consumer<LookupResponse> onAnswer, Consumer<Throwable> onFailure) {
-        end(
+    public void lookup(LookupRequest request, Consumer<LookupResponse> onResponse, Consumer<Throwable> onFailure) {
+        forward(
                 stream == null ? client.lookupBySubscriber(request) : stream.lookupBySubscriber(request),
-                onAnswer,
+                onResponse,
                 onFailure);
     }
 
     @Override
     public void lookupByIp(
-            LookupByIPRequest request, Consumer<LookupResponse> onAnswer, Consumer<Throwable> onFailure) {
-        end(stream == null ? client.lookupByIp(request) : stream.lookupByIp(request), onAnswer, onFailure);
+            LookupByIPRequest request, Consumer<LookupResponse> onResponse, Consumer<Throwable> onFailure) {
+        forward(stream == null ? client.lookupByIp(request) : stream.lookupByIp(request), onResponse, onFailure);
     }
 
     @Override
-    public void whoHad(WhoHadRequest request, Consumer<WhoHadResponse> onAnswer, Consumer<Throwable> onFailure) {
-        end(client.whoHad(request), onAnswer, onFailure);
+    public void whoHad(WhoHadRequest request, Consumer<WhoHadResponse> onResponse, Consumer<Throwable> onFailure) {
+        forward(client.whoHad(request), onResponse, onFailure);
     }
 
-    private static <R> void end(CompletableFuture<R> asked, Consumer<R> onAnswer, Consumer<Throwable> onFailure) {
-        var unused = asked.whenComplete((answer, failure) -> {
+    private static <R> void forward(
+            CompletableFuture<R> future, Consumer<R> onResponse, Consumer<Throwable> onFailure) {
+        var unused = future.whenComplete((response, failure) -> {
             if (failure == null) {
-                onAnswer.accept(answer);
+                onResponse.accept(response);
             } else {
                 onFailure.accept(failure);
             }

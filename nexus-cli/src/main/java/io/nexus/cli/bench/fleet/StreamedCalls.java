@@ -26,10 +26,10 @@ import java.util.function.Function;
 
 /** Sends requests round robin over one stream per connection to a node. Thread-safe. */
 public final class StreamedCalls implements Calls {
-    private static final int OPEN_MAX = 100_000;
+    private static final int IN_FLIGHT_MAX = 100_000;
 
     private final List<NodeStream> streams;
-    private final UnaryCalls single;
+    private final UnaryCalls unary;
     private final long timeoutNanos;
     private final AtomicInteger next = new AtomicInteger();
 
@@ -38,48 +38,49 @@ public final class StreamedCalls implements Calls {
      */
     public StreamedCalls(List<? extends Channel> connections, Duration timeout) {
         this.streams = connections.stream()
-                .map(connection -> new NodeStream(connection, OPEN_MAX))
+                .map(connection -> new NodeStream(connection, IN_FLIGHT_MAX))
                 .toList();
-        this.single = new UnaryCalls(connections, timeout);
+        this.unary = new UnaryCalls(connections, timeout);
         this.timeoutNanos = timeout.toNanos();
     }
 
     @Override
-    public void allocate(AllocateRequest request, Consumer<AllocateResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(Call.newBuilder().setAllocate(request), Reply::getAllocated, onAnswer, onFailure);
+    public void allocate(
+            AllocateRequest request, Consumer<AllocateResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(Call.newBuilder().setAllocate(request), Reply::getAllocated, onResponse, onFailure);
     }
 
     @Override
-    public void release(ReleaseRequest request, Consumer<ReleaseResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(Call.newBuilder().setRelease(request), Reply::getReleased, onAnswer, onFailure);
+    public void release(ReleaseRequest request, Consumer<ReleaseResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(Call.newBuilder().setRelease(request), Reply::getReleased, onResponse, onFailure);
     }
 
     @Override
-    public void renew(RenewRequest request, Consumer<RenewResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(Call.newBuilder().setRenew(request), Reply::getRenewed, onAnswer, onFailure);
+    public void renew(RenewRequest request, Consumer<RenewResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(Call.newBuilder().setRenew(request), Reply::getRenewed, onResponse, onFailure);
     }
 
     @Override
-    public void lookup(LookupRequest request, Consumer<LookupResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(Call.newBuilder().setLookupBySubscriber(request), Reply::getLookedUp, onAnswer, onFailure);
+    public void lookup(LookupRequest request, Consumer<LookupResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(Call.newBuilder().setLookupBySubscriber(request), Reply::getLookedUp, onResponse, onFailure);
     }
 
     @Override
     public void lookupByIp(
-            LookupByIPRequest request, Consumer<LookupResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(Call.newBuilder().setLookupByIp(request), Reply::getLookedUp, onAnswer, onFailure);
+            LookupByIPRequest request, Consumer<LookupResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(Call.newBuilder().setLookupByIp(request), Reply::getLookedUp, onResponse, onFailure);
     }
 
     @Override
-    public void whoHad(WhoHadRequest request, Consumer<WhoHadResponse> onAnswer, Consumer<Throwable> onFailure) {
-        single.whoHad(request, onAnswer, onFailure);
+    public void whoHad(WhoHadRequest request, Consumer<WhoHadResponse> onResponse, Consumer<Throwable> onFailure) {
+        unary.whoHad(request, onResponse, onFailure);
     }
 
     private <R> void call(
-            Call.Builder call, Function<Reply, R> answer, Consumer<R> onAnswer, Consumer<Throwable> onFailure) {
+            Call.Builder call, Function<Reply, R> response, Consumer<R> onResponse, Consumer<Throwable> onFailure) {
         NodeStream stream = streams.get(Math.floorMod(next.getAndIncrement(), streams.size()));
         call.setTimeoutMs((int) Math.min(Integer.MAX_VALUE, timeoutNanos / 1_000_000));
-        boolean taken = stream.call(
+        boolean accepted = stream.call(
                 call,
                 new ReplySink() {
                     @Override
@@ -87,17 +88,17 @@ public final class StreamedCalls implements Calls {
                         if (reply.hasError()) {
                             onFailure.accept(StatusProto.toStatusRuntimeException(reply.getError()));
                         } else {
-                            onAnswer.accept(answer.apply(reply));
+                            onResponse.accept(response.apply(reply));
                         }
                     }
 
                     @Override
-                    public void lost(Throwable why, boolean sent) {
-                        onFailure.accept(why);
+                    public void lost(Throwable cause, boolean sent) {
+                        onFailure.accept(cause);
                     }
                 },
                 System.nanoTime() + timeoutNanos);
-        if (!taken) {
+        if (!accepted) {
             onFailure.accept(Status.RESOURCE_EXHAUSTED
                     .withDescription("The benchmark client has too many calls in flight")
                     .asRuntimeException());

@@ -38,41 +38,43 @@ public final class UnaryCalls implements Calls {
     }
 
     @Override
-    public void allocate(AllocateRequest request, Consumer<AllocateResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(AllocationServiceGrpc.getAllocateMethod(), request, onAnswer, onFailure);
+    public void allocate(
+            AllocateRequest request, Consumer<AllocateResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(AllocationServiceGrpc.getAllocateMethod(), request, onResponse, onFailure);
     }
 
     @Override
-    public void release(ReleaseRequest request, Consumer<ReleaseResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(AllocationServiceGrpc.getReleaseMethod(), request, onAnswer, onFailure);
+    public void release(ReleaseRequest request, Consumer<ReleaseResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(AllocationServiceGrpc.getReleaseMethod(), request, onResponse, onFailure);
     }
 
     @Override
-    public void renew(RenewRequest request, Consumer<RenewResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(AllocationServiceGrpc.getRenewMethod(), request, onAnswer, onFailure);
+    public void renew(RenewRequest request, Consumer<RenewResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(AllocationServiceGrpc.getRenewMethod(), request, onResponse, onFailure);
     }
 
     @Override
-    public void lookup(LookupRequest request, Consumer<LookupResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(AllocationServiceGrpc.getLookupBySubscriberMethod(), request, onAnswer, onFailure);
+    public void lookup(LookupRequest request, Consumer<LookupResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(AllocationServiceGrpc.getLookupBySubscriberMethod(), request, onResponse, onFailure);
     }
 
     @Override
     public void lookupByIp(
-            LookupByIPRequest request, Consumer<LookupResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(AllocationServiceGrpc.getLookupByIPMethod(), request, onAnswer, onFailure);
+            LookupByIPRequest request, Consumer<LookupResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(AllocationServiceGrpc.getLookupByIPMethod(), request, onResponse, onFailure);
     }
 
     @Override
-    public void whoHad(WhoHadRequest request, Consumer<WhoHadResponse> onAnswer, Consumer<Throwable> onFailure) {
-        call(HistoryServiceGrpc.getWhoHadMethod(), request, onAnswer, onFailure);
+    public void whoHad(WhoHadRequest request, Consumer<WhoHadResponse> onResponse, Consumer<Throwable> onFailure) {
+        call(HistoryServiceGrpc.getWhoHadMethod(), request, onResponse, onFailure);
     }
 
     /** Calls a unary method of any service. */
     public <Q, R> void call(
-            MethodDescriptor<Q, R> method, Q request, Consumer<R> onAnswer, Consumer<Throwable> onFailure) {
+            MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse, Consumer<Throwable> onFailure) {
         Channel connection = connections.get(Math.floorMod(next.getAndIncrement(), connections.size()));
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
-        ClientCalls.asyncUnaryCall(connection.newCall(method, options), request, new OneAnswer<>(onAnswer, onFailure));
+        ClientCalls.asyncUnaryCall(
+                connection.newCall(method, options), request, new UnaryObserver<>(onResponse, onFailure));
     }
 }

@@ -13,7 +13,12 @@ import org.HdrHistogram.Histogram;
  *     bounds
  */
 public record LoadResult(
-        Pace pace, double seconds, List<Kind> kinds, Map<String, Long> failures, long notStarted, List<Tick> timeline) {
+        LoadModel loadModel,
+        double seconds,
+        List<Kind> kinds,
+        Map<String, Long> failures,
+        long notStarted,
+        List<Tick> timeline) {
     /**
      * The results for one kind of call.
      *
@@ -38,7 +43,7 @@ public record LoadResult(
 
     /** Returns the combined results of all kinds. */
     public Kind all() {
-        Histogram sum = new Histogram(Recording.MICROS_MAX, 3);
+        Histogram sum = new Histogram(CallRecorder.MICROS_MAX, 3);
         long failed = 0;
         for (Kind kind : kinds) {
             sum.add(kind.micros());
@@ -60,7 +65,7 @@ public record LoadResult(
     }
 
     /** Returns the throughput of the run's last third divided by that of its first, or 1 if the run was too short. */
-    public double rise() {
+    public double throughputGrowth() {
         int third = timeline.size() / 3;
         if (third < 2) {
             return 1;

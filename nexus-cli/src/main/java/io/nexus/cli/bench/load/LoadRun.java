@@ -14,60 +14,61 @@ public final class LoadRun {
     public static final String NO_ANSWER = "NO_ANSWER";
 
     private final Job job;
-    private final Pace pace;
-    private final Bounds bounds;
+    private final LoadModel loadModel;
+    private final RunLimits limits;
     private final Progress progress;
-    private final Recording recording;
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private final AtomicLong answered = new AtomicLong();
+    private final CallRecorder recorder;
+    private final CountDownLatch drained = new CountDownLatch(1);
+    private final AtomicLong completed = new AtomicLong();
     private long beginNanos;
-    private volatile long lastAnswerNanos;
-    private volatile boolean over;
+    private volatile long lastCompletionNanos;
+    private volatile boolean finished;
 
     /** Receives progress about once a second, on the thread that called {@link #run}. */
     @FunctionalInterface
     public interface Progress {
-        void at(LoadResult.Tick tick, long done, long failed);
+        void onTick(LoadResult.Tick tick, long done, long failed);
     }
 
-    public LoadRun(Job job, Pace pace, Bounds bounds, Progress progress) {
+    public LoadRun(Job job, LoadModel loadModel, RunLimits limits, Progress progress) {
         this.job = job;
-        this.pace = pace;
-        this.bounds = bounds;
+        this.loadModel = loadModel;
+        this.limits = limits;
         this.progress = progress;
-        this.recording = new Recording(job.kinds());
+        this.recorder = new CallRecorder(job.kinds());
     }
 
     /** Blocks until a limit is reached and the calls in flight have completed or the drain time has run out. */
     public LoadResult run() throws InterruptedException {
         beginNanos = System.nanoTime();
-        lastAnswerNanos = beginNanos;
-        Starter starter = pace instanceof Pace.Open open ? new OpenStarter(this, open) : new ClosedStarter(this);
-        starter.begin();
-        watch(beginNanos + bounds.time().toNanos());
-        starter.stop();
-        watch(System.nanoTime() + bounds.drain().toNanos());
-        over = true;
-        long unanswered = starter.started() - answered.get();
-        for (long i = 0; i < unanswered; i++) {
-            recording.failed(0, NO_ANSWER);
+        lastCompletionNanos = beginNanos;
+        Driver driver =
+                loadModel instanceof LoadModel.Open open ? new OpenLoopDriver(this, open) : new ClosedLoopDriver(this);
+        driver.begin();
+        reportProgressUntil(beginNanos + limits.time().toNanos());
+        driver.stop();
+        reportProgressUntil(System.nanoTime() + limits.drain().toNanos());
+        finished = true;
+        long incomplete = driver.started() - completed.get();
+        for (long i = 0; i < incomplete; i++) {
+            recorder.failed(0, NO_ANSWER);
         }
-        double seconds = (lastAnswerNanos - beginNanos) / 1e9;
-        recording.tick(Math.max(seconds, 1e-3));
-        return recording.result(pace, seconds, starter.notStarted());
+        double seconds = (lastCompletionNanos - beginNanos) / 1e9;
+        recorder.tick(Math.max(seconds, 1e-3));
+        return recorder.result(loadModel, seconds, driver.notStarted());
     }
 
-    private void watch(long untilNanos) throws InterruptedException {
+    private void reportProgressUntil(long untilNanos) throws InterruptedException {
         long next = System.nanoTime() + TICK_NANOS;
         while (true) {
             long now = System.nanoTime();
             long wait = Math.min(untilNanos, next) - now;
-            if (ended.await(Math.max(0, wait), TimeUnit.NANOSECONDS) || System.nanoTime() >= untilNanos) {
+            if (drained.await(Math.max(0, wait), TimeUnit.NANOSECONDS) || System.nanoTime() >= untilNanos) {
                 return;
             }
             if (System.nanoTime() >= next) {
-                LoadResult.Tick tick = recording.tick((System.nanoTime() - beginNanos) / 1e9);
-                progress.at(tick, recording.done(), recording.failed());
+                LoadResult.Tick tick = recorder.tick((System.nanoTime() - beginNanos) / 1e9);
+                progress.onTick(tick, recorder.done(), recorder.failed());
                 next += TICK_NANOS;
             }
         }
@@ -79,12 +80,12 @@ public final class LoadRun {
         return job;
     }
 
-    Pace pace() {
-        return pace;
+    LoadModel loadModel() {
+        return loadModel;
     }
 
-    Bounds bounds() {
-        return bounds;
+    RunLimits limits() {
+        return limits;
     }
 
     long beginNanos() {
@@ -92,8 +93,8 @@ public final class LoadRun {
     }
 
     /** Signals that no call is in flight and none will start. */
-    void ended() {
-        ended.countDown();
+    void markDrained() {
+        drained.countDown();
     }
 
     /**
@@ -101,22 +102,22 @@ public final class LoadRun {
      *
      * @param failure the failure reason, or null if the call succeeded
      */
-    void answered(int kind, long sinceNanos, @org.jspecify.annotations.Nullable String failure) {
-        if (over) {
+    void callCompleted(int kind, long sinceNanos, @org.jspecify.annotations.Nullable String failure) {
+        if (finished) {
             return; // The call was already counted as NO_ANSWER.
         }
         long now = System.nanoTime();
         if (failure == null) {
-            recording.done(kind, now - sinceNanos);
+            recorder.done(kind, now - sinceNanos);
         } else {
-            recording.failed(kind, failure);
+            recorder.failed(kind, failure);
         }
-        lastAnswerNanos = now;
-        answered.incrementAndGet();
+        lastCompletionNanos = now;
+        completed.incrementAndGet();
     }
 
     /** Decides when calls start. */
-    interface Starter {
+    interface Driver {
         void begin();
 
         /** Stops starting calls. Calls in flight continue. */

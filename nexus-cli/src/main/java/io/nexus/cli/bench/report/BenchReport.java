@@ -1,8 +1,8 @@
 package io.nexus.cli.bench.report;
 
 import io.nexus.cli.bench.load.LoadResult;
-import io.nexus.cli.bench.load.MachineTime;
-import io.nexus.cli.bench.verify.Verdict;
+import io.nexus.cli.bench.load.MachineCpuTime;
+import io.nexus.cli.bench.verify.Verification;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,7 +15,7 @@ public final class BenchReport {
     private final Instant startedAt;
     private final Map<String, Object> options;
     private final List<String> nodes;
-    private final Verdict verdict;
+    private final Verification verification;
     private final List<Phase> phases = new ArrayList<>();
     private final List<Visibility> visibility = new ArrayList<>();
     private final List<Figure> figures = new ArrayList<>();
@@ -27,7 +27,8 @@ public final class BenchReport {
      * @param cpuSeconds the CPU time used during the phase, by node name; this process is listed as "client"
      * @param machine the CPU utilization of the machine that runs this process
      */
-    public record Phase(String name, LoadResult result, Map<String, Double> cpuSeconds, MachineTime.Share machine) {}
+    public record Phase(
+            String name, LoadResult result, Map<String, Double> cpuSeconds, MachineCpuTime.Utilization machine) {}
 
     /**
      * The time from a write's acknowledgement until it is visible on one node, by this process's clock.
@@ -55,12 +56,16 @@ public final class BenchReport {
      * @param options the run's options, including defaults
      */
     public BenchReport(
-            String workload, Instant startedAt, Map<String, Object> options, List<String> nodes, Verdict verdict) {
+            String workload,
+            Instant startedAt,
+            Map<String, Object> options,
+            List<String> nodes,
+            Verification verification) {
         this.workload = workload;
         this.startedAt = startedAt;
         this.options = new LinkedHashMap<>(options);
         this.nodes = List.copyOf(nodes);
-        this.verdict = verdict;
+        this.verification = verification;
     }
 
     public void add(Phase phase) {
@@ -95,8 +100,8 @@ public final class BenchReport {
         return nodes;
     }
 
-    public Verdict verdict() {
-        return verdict;
+    public Verification verification() {
+        return verification;
     }
 
     public List<Phase> phases() {

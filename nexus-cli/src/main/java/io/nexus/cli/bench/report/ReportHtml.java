@@ -38,9 +38,9 @@ public final class ReportHtml {
                 .append("</h1>\n<p>")
                 .append(escape(report.startedAt() + ", " + ReportJson.machine() + ", nodes " + report.nodes()))
                 .append("</p>\n");
-        boolean clean = report.verdict().violations() == 0;
+        boolean clean = report.verification().violations() == 0;
         page.append("<p class=\"").append(clean ? "good" : "bad").append("\">");
-        page.append(escape(report.verdict().toString())).append("</p>\n");
+        page.append(escape(report.verification().toString())).append("</p>\n");
         for (BenchReport.Phase phase : report.phases()) {
             phase(page, phase);
         }
@@ -54,7 +54,7 @@ public final class ReportHtml {
     private static void phase(StringBuilder page, BenchReport.Phase phase) {
         LoadResult result = phase.result();
         page.append("<h2>")
-                .append(escape(phase.name() + ", " + ReportText.pace(result.pace())))
+                .append(escape(phase.name() + ", " + ReportText.describeLoad(result.loadModel())))
                 .append("</h2>\n");
         List<SvgChart.Point> rate = new ArrayList<>();
         List<SvgChart.Point> p50 = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.nexus.cli.bench.report;
 
+import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
-import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.common.Version;
 import io.nexus.cli.output.JsonOutput;
 import java.util.LinkedHashMap;
@@ -11,7 +11,7 @@ import java.util.Map;
 /** Renders a report as JSON. {@code docs/development/benchmarking.md} lists the fields, and a test checks that list. */
 public final class ReportJson {
     public static final String SCHEMA = "nexus-bench/1";
-    private static final double[] CURVE = {0, 10, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99, 100};
+    private static final double[] PERCENTILES = {0, 10, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99, 100};
 
     private ReportJson() {}
 
@@ -35,9 +35,9 @@ public final class ReportJson {
         root.put("figures", report.figures().stream().map(ReportJson::figure).toList());
         root.put("notes", report.notes());
         Map<String, Object> verified = new LinkedHashMap<>();
-        verified.put("answers", report.verdict().answers());
-        verified.put("violations", report.verdict().violations());
-        verified.put("first", report.verdict().first());
+        verified.put("answers", report.verification().responses());
+        verified.put("violations", report.verification().violations());
+        verified.put("first", report.verification().firstViolations());
         root.put("verified", verified);
         return root;
     }
@@ -55,9 +55,9 @@ public final class ReportJson {
         LoadResult result = phase.result();
         Map<String, Object> tree = new LinkedHashMap<>();
         tree.put("name", phase.name());
-        tree.put("loop", result.pace() instanceof Pace.Open ? "open" : "closed");
-        tree.put("in_flight", result.pace().inFlight());
-        tree.put("target_per_second", result.pace() instanceof Pace.Open open ? open.perSecond() : 0);
+        tree.put("loop", result.loadModel() instanceof LoadModel.Open ? "open" : "closed");
+        tree.put("in_flight", result.loadModel().inFlight());
+        tree.put("target_per_second", result.loadModel() instanceof LoadModel.Open open ? open.perSecond() : 0);
         tree.put("seconds", result.seconds());
         tree.put("succeeded", result.succeeded());
         tree.put("failed", result.failed());
@@ -79,7 +79,7 @@ public final class ReportJson {
         tree.put("failed", kind.failed());
         tree.put("mean_ms", kind.succeeded() == 0 ? 0 : kind.micros().getMean() / 1e3);
         Map<String, Object> latency = new LinkedHashMap<>();
-        for (double percentile : CURVE) {
+        for (double percentile : PERCENTILES) {
             latency.put(percentileName(percentile), kind.millis(percentile));
         }
         tree.put("latency_ms", latency);
@@ -118,7 +118,7 @@ public final class ReportJson {
     }
 
     /** Returns the fields that hold maps with arbitrary keys, such as option names or failure reasons. */
-    static List<String> open() {
+    static List<String> mapFields() {
         return List.of("options", "failures", "cpu_seconds", "latency_ms");
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.cli.bench.report;
 
+import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
-import io.nexus.cli.bench.load.Pace;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.Table;
 import java.io.PrintWriter;
@@ -46,9 +46,9 @@ public final class ReportText {
             }
         }
         report.notes().forEach(out::println);
-        String verdict = report.verdict().toString();
-        out.println(report.verdict().violations() == 0 ? colors.green(verdict) : colors.red(verdict));
-        report.verdict().first().forEach(text -> out.println("  " + text));
+        String verification = report.verification().toString();
+        out.println(report.verification().violations() == 0 ? colors.green(verification) : colors.red(verification));
+        report.verification().firstViolations().forEach(text -> out.println("  " + text));
         out.flush();
     }
 
@@ -61,7 +61,7 @@ public final class ReportText {
                 table.row(
                         phase.name(),
                         kind.name(),
-                        pace(result.pace()),
+                        describeLoad(result.loadModel()),
                         String.format(Locale.ROOT, "%,d", kind.succeeded()),
                         String.format(Locale.ROOT, "%,d", kind.failed()),
                         String.format(Locale.ROOT, "%,.0f", kind.succeeded() / Math.max(1e-9, result.seconds())),
@@ -106,10 +106,10 @@ public final class ReportText {
         return table;
     }
 
-    static String pace(Pace pace) {
-        return pace instanceof Pace.Open open
+    static String describeLoad(LoadModel loadModel) {
+        return loadModel instanceof LoadModel.Open open
                 ? String.format(Locale.ROOT, "%,.0f/s", open.perSecond())
-                : pace.inFlight() + " in flight";
+                : loadModel.inFlight() + " in flight";
     }
 
     /** Formats a value with at least three significant digits. */

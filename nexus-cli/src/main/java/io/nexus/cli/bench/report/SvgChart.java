@@ -8,12 +8,12 @@ import java.util.Locale;
 final class SvgChart {
     private static final int WIDTH = 900;
     private static final int HEIGHT = 220;
-    private static final int LEFT = 64;
-    private static final int RIGHT = 16;
-    private static final int TOP = 28;
-    private static final int BOTTOM = 26;
-    private static final int COLORS = 6;
-    private static final int STEPS = 4;
+    private static final int MARGIN_LEFT = 64;
+    private static final int MARGIN_RIGHT = 16;
+    private static final int MARGIN_TOP = 28;
+    private static final int MARGIN_BOTTOM = 26;
+    private static final int COLOR_COUNT = 6;
+    private static final int GRID_STEPS = 4;
 
     private final String title;
     private final String unit;
@@ -42,14 +42,14 @@ final class SvgChart {
 
     String write() {
         double xMax = max(Point::x);
-        double yMax = nice(max(Point::y));
+        double yMax = roundUpForAxis(max(Point::y));
         StringBuilder svg = new StringBuilder(4_096);
         svg.append(String.format(Locale.ROOT, "<svg viewBox=\"0 0 %d %d\" role=\"img\">%n", WIDTH, HEIGHT));
-        text(svg, LEFT, 16, "start", title);
+        text(svg, MARGIN_LEFT, 16, "start", title);
         grid(svg, xMax, yMax);
-        int legend = WIDTH - RIGHT;
+        int legend = WIDTH - MARGIN_RIGHT;
         for (int i = lines.size() - 1; i >= 0; i--) {
-            svg.append("<text class=\"f").append(i % COLORS).append("\" text-anchor=\"end\" x=\"");
+            svg.append("<text class=\"f").append(i % COLOR_COUNT).append("\" text-anchor=\"end\" x=\"");
             svg.append(legend)
                     .append("\" y=\"16\">")
                     .append(ReportHtml.escape(names.get(i)))
@@ -57,7 +57,7 @@ final class SvgChart {
             legend -= 16 + 7 * names.get(i).length();
         }
         for (int i = 0; i < lines.size(); i++) {
-            svg.append("<polyline class=\"l").append(i % COLORS).append("\" points=\"");
+            svg.append("<polyline class=\"l").append(i % COLOR_COUNT).append("\" points=\"");
             for (Point point : lines.get(i)) {
                 svg.append(String.format(Locale.ROOT, "%.1f,%.1f ", x(point.x(), xMax), y(point.y(), yMax)));
             }
@@ -67,14 +67,20 @@ final class SvgChart {
     }
 
     private void grid(StringBuilder svg, double xMax, double yMax) {
-        for (int i = 0; i <= STEPS; i++) {
-            double value = yMax * i / STEPS;
-            rule(svg, i == 0 ? "axis" : "grid", LEFT, y(value, yMax), WIDTH - RIGHT, y(value, yMax));
-            text(svg, LEFT - 6, y(value, yMax) + 4, "end", ReportHtml.number(value));
+        for (int i = 0; i <= GRID_STEPS; i++) {
+            double value = yMax * i / GRID_STEPS;
+            gridLine(svg, i == 0 ? "axis" : "grid", MARGIN_LEFT, y(value, yMax), WIDTH - MARGIN_RIGHT, y(value, yMax));
+            text(svg, MARGIN_LEFT - 6, y(value, yMax) + 4, "end", ReportHtml.number(value));
         }
-        double step = percentiles ? 1 : Math.max(1, nice(xMax / 10));
+        double step = percentiles ? 1 : Math.max(1, roundUpForAxis(xMax / 10));
         for (double value = 0; value <= xMax + 1e-9; value += step) {
-            rule(svg, value == 0 ? "axis" : "grid", x(value, xMax), TOP, x(value, xMax), HEIGHT - BOTTOM);
+            gridLine(
+                    svg,
+                    value == 0 ? "axis" : "grid",
+                    x(value, xMax),
+                    MARGIN_TOP,
+                    x(value, xMax),
+                    HEIGHT - MARGIN_BOTTOM);
             String label = percentiles ? percent(value) : ReportHtml.number(value) + " " + unit;
             text(svg, x(value, xMax), HEIGHT - 8, "middle", label);
         }
@@ -86,7 +92,7 @@ final class SvgChart {
                 : nines == 1 ? "90 %" : nines == 2 ? "99 %" : "99." + "9".repeat((int) nines - 2) + " %";
     }
 
-    private static void rule(StringBuilder svg, String kind, double x1, double y1, double x2, double y2) {
+    private static void gridLine(StringBuilder svg, String kind, double x1, double y1, double x2, double y2) {
         svg.append(String.format(
                 Locale.ROOT,
                 "<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>%n",
@@ -114,7 +120,7 @@ final class SvgChart {
     }
 
     /** Rounds up to 1, 2, 4, 5, 8 or 10 times a power of ten. */
-    static double nice(double value) {
+    static double roundUpForAxis(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)));
         for (double factor : new double[] {1, 2, 4, 5, 8}) {
             if (value <= factor * power * (1 + 1e-9)) {
@@ -125,10 +131,10 @@ final class SvgChart {
     }
 
     private static double x(double value, double max) {
-        return LEFT + value / max * (WIDTH - LEFT - RIGHT);
+        return MARGIN_LEFT + value / max * (WIDTH - MARGIN_LEFT - MARGIN_RIGHT);
     }
 
     private static double y(double value, double max) {
-        return HEIGHT - BOTTOM - value / max * (HEIGHT - TOP - BOTTOM);
+        return HEIGHT - MARGIN_BOTTOM - value / max * (HEIGHT - MARGIN_TOP - MARGIN_BOTTOM);
     }
 }

@@ -71,8 +71,10 @@ public final class ComparisonReport {
         return String.format(Locale.ROOT, "%.2f", result.all().millis(percentile));
     }
 
-    private static String ratio(double value, Optional<Double> of) {
-        return of.map(base -> String.format(Locale.ROOT, "%.2f", value / base)).orElse("-");
+    private static String ratio(double value, Optional<Double> nexusValue) {
+        return nexusValue
+                .map(base -> String.format(Locale.ROOT, "%.2f", value / base))
+                .orElse("-");
     }
 
     public List<String> notes() {

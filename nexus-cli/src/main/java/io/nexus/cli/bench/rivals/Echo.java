@@ -22,24 +22,27 @@ public final class Echo implements Rival {
     private final List<ServerProcess> servers = new ArrayList<>();
     private final List<ManagedChannel> connections = new ArrayList<>();
     private final EchoCalls calls;
-    private final Holders holders = new Holders(Integer.MAX_VALUE);
+    private final SubscriberJobs jobs = new SubscriberJobs(Integer.MAX_VALUE);
 
     /**
      * @param launcher the {@code nexus} script
      * @param port the port of the first process; the others use the following ports
      * @param connections the total number of connections to all processes
      */
-    public Echo(Path launcher, Path dir, int port, int processes, int connections, CallMode carriage) {
+    public Echo(Path launcher, Path dir, int port, int processes, int connections, CallMode callMode) {
         for (int i = 0; i < processes; i++) {
-            String own = Integer.toString(port + i);
+            String processPort = Integer.toString(port + i);
             this.servers.add(ServerProcess.start(
-                    "echo-" + own, dir, Map.of(), List.of(launcher.toString(), "bench", "echo", "--port", own)));
+                    "echo-" + processPort,
+                    dir,
+                    Map.of(),
+                    List.of(launcher.toString(), "bench", "echo", "--port", processPort)));
         }
         for (int i = 0; i < connections; i++) {
             this.connections.add(Fleet.connect("127.0.0.1:" + (port + i % processes)));
         }
         Duration timeout = Duration.ofSeconds(10);
-        this.calls = carriage == CallMode.unary
+        this.calls = callMode == CallMode.unary
                 ? new UnaryEcho(new UnaryCalls(this.connections, timeout))
                 : new StreamedEcho(new StreamedCalls(this.connections, timeout));
         for (int i = 0; i < processes; i++) {
@@ -59,9 +62,9 @@ public final class Echo implements Rival {
 
     @Override
     public Job allocate() {
-        return holders.allocate((subscriber, ticket) -> calls.allocate(
+        return jobs.allocate((subscriber, ticket) -> calls.allocate(
                 AllocateRequest.newBuilder()
-                        .setSubscriberId(Holders.name(subscriber))
+                        .setSubscriberId(SubscriberJobs.name(subscriber))
                         .setPoolId(POOL)
                         .build(),
                 ticket));
@@ -69,9 +72,9 @@ public final class Echo implements Rival {
 
     @Override
     public Job lookup() {
-        return holders.lookup((subscriber, ticket) -> calls.lookup(
+        return jobs.lookup((subscriber, ticket) -> calls.lookup(
                 LookupRequest.newBuilder()
-                        .setSubscriberId(Holders.name(subscriber))
+                        .setSubscriberId(SubscriberJobs.name(subscriber))
                         .setPoolId(POOL)
                         .build(),
                 ticket));
@@ -88,24 +91,25 @@ public final class Echo implements Rival {
         @Override
         public void allocate(AllocateRequest request, Job.Ticket ticket) {
             calls.call(
-                    EchoService.ALLOCATE, request, answer -> ticket.succeeded(0), failure -> failed(ticket, failure));
+                    EchoService.ALLOCATE, request, response -> ticket.succeeded(0), failure -> failed(ticket, failure));
         }
 
         @Override
         public void lookup(LookupRequest request, Job.Ticket ticket) {
-            calls.call(EchoService.LOOKUP, request, answer -> ticket.succeeded(0), failure -> failed(ticket, failure));
+            calls.call(
+                    EchoService.LOOKUP, request, response -> ticket.succeeded(0), failure -> failed(ticket, failure));
         }
     }
 
     private record StreamedEcho(StreamedCalls calls) implements EchoCalls {
         @Override
         public void allocate(AllocateRequest request, Job.Ticket ticket) {
-            calls.allocate(request, answer -> ticket.succeeded(0), failure -> failed(ticket, failure));
+            calls.allocate(request, response -> ticket.succeeded(0), failure -> failed(ticket, failure));
         }
 
         @Override
         public void lookup(LookupRequest request, Job.Ticket ticket) {
-            calls.lookup(request, answer -> ticket.succeeded(0), failure -> failed(ticket, failure));
+            calls.lookup(request, response -> ticket.succeeded(0), failure -> failed(ticket, failure));
         }
     }
 

@@ -52,18 +52,18 @@ public final class EchoService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(SERVICE)
-                .addMethod(ALLOCATE, ServerCalls.asyncUnaryCall((request, answer) -> {
-                    answer.onNext(allocated(request));
-                    answer.onCompleted();
+                .addMethod(ALLOCATE, ServerCalls.asyncUnaryCall((request, observer) -> {
+                    observer.onNext(allocateResponse(request));
+                    observer.onCompleted();
                 }))
-                .addMethod(LOOKUP, ServerCalls.asyncUnaryCall((request, answer) -> {
-                    answer.onNext(found(request));
-                    answer.onCompleted();
+                .addMethod(LOOKUP, ServerCalls.asyncUnaryCall((request, observer) -> {
+                    observer.onNext(lookupResponse(request));
+                    observer.onCompleted();
                 }))
                 .build();
     }
 
-    static AllocateResponse allocated(AllocateRequest request) {
+    static AllocateResponse allocateResponse(AllocateRequest request) {
         return AllocateResponse.newBuilder()
                 .setIp("10.11.12.13")
                 .setPrefixLength(32)
@@ -73,7 +73,7 @@ public final class EchoService implements BindableService {
                 .build();
     }
 
-    static LookupResponse found(LookupRequest request) {
+    static LookupResponse lookupResponse(LookupRequest request) {
         return LookupResponse.newBuilder()
                 .setFound(true)
                 .addAllocations(allocation(request.getSubscriberId(), request.getPoolId()))

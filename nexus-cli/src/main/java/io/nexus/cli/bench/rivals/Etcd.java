@@ -46,10 +46,10 @@ final class Etcd implements Rival {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<UnaryCalls> nodes = new ArrayList<>();
     private final String version;
-    private final Holders holders;
+    private final SubscriberJobs jobs;
 
     Etcd(Path program, Path dir, int basePort, int addresses) {
-        this.holders = new Holders(addresses);
+        this.jobs = new SubscriberJobs(addresses);
         this.version = ServerProcess.run(dir, List.of(program.toString(), "--version"))
                 .lines()
                 .findFirst()
@@ -61,12 +61,12 @@ final class Etcd implements Rival {
             }
             for (int i = 0; i < NODES; i++) {
                 servers.get(i).awaitPort(basePort + 10 * i, Duration.ofSeconds(30));
-                List<ManagedChannel> own = new ArrayList<>();
+                List<ManagedChannel> nodeChannels = new ArrayList<>();
                 for (int c = 0; c < CONNECTIONS_EACH; c++) {
-                    own.add(Fleet.connect("127.0.0.1:" + (basePort + 10 * i)));
+                    nodeChannels.add(Fleet.connect("127.0.0.1:" + (basePort + 10 * i)));
                 }
-                channels.addAll(own);
-                nodes.add(new UnaryCalls(own, Duration.ofSeconds(10)));
+                channels.addAll(nodeChannels);
+                nodes.add(new UnaryCalls(nodeChannels, Duration.ofSeconds(10)));
             }
             awaitLeader();
         } catch (RuntimeException e) {
@@ -102,9 +102,9 @@ final class Etcd implements Rival {
     private void awaitLeader() {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (true) {
-            CompletableFuture<RangeResponse> answer = new CompletableFuture<>();
-            nodes.get(0).call(RANGE, range("leader?"), answer::complete, answer::completeExceptionally);
-            if (answer.handle((value, failure) -> failure == null).join()) {
+            CompletableFuture<RangeResponse> response = new CompletableFuture<>();
+            nodes.get(0).call(RANGE, range("leader?"), response::complete, response::completeExceptionally);
+            if (response.handle((value, failure) -> failure == null).join()) {
                 return;
             }
             if (System.nanoTime() > deadline) {
@@ -126,22 +126,22 @@ final class Etcd implements Rival {
 
     @Override
     public Job allocate() {
-        return holders.allocate((subscriber, ticket) -> node(ticket)
+        return jobs.allocate((subscriber, ticket) -> node(ticket)
                 .call(
                         TXN,
-                        txn("s/" + Holders.name(subscriber), "a/" + subscriber),
-                        answer -> ended(answer.getSucceeded(), ticket),
+                        txn("s/" + SubscriberJobs.name(subscriber), "a/" + subscriber),
+                        response -> complete(response.getSucceeded(), ticket),
                         failure -> ticket.failed(0, FailureReason.of(failure))));
     }
 
     /** Lookups are linearizable, which is etcd's default. */
     @Override
     public Job lookup() {
-        return holders.lookup((subscriber, ticket) -> node(ticket)
+        return jobs.lookup((subscriber, ticket) -> node(ticket)
                 .call(
                         RANGE,
-                        range("s/" + Holders.name(subscriber)),
-                        answer -> ended(answer.getCount() == 1, ticket),
+                        range("s/" + SubscriberJobs.name(subscriber)),
+                        response -> complete(response.getCount() == 1, ticket),
                         failure -> ticket.failed(0, FailureReason.of(failure))));
     }
 
@@ -149,8 +149,8 @@ final class Etcd implements Rival {
         return nodes.get(ticket.slot() % NODES);
     }
 
-    private static void ended(boolean right, Job.Ticket ticket) {
-        if (right) {
+    private static void complete(boolean expected, Job.Ticket ticket) {
+        if (expected) {
             ticket.succeeded(0);
         } else {
             ticket.failed(0, "WRONG_ANSWER");

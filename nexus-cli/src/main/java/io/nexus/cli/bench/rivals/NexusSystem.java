@@ -1,14 +1,14 @@
 package io.nexus.cli.bench.rivals;
 
-import io.nexus.cli.bench.OwnCluster;
+import io.nexus.cli.bench.BenchCluster;
 import io.nexus.cli.bench.RivalBenchmarks.PeersOptions;
 import io.nexus.cli.bench.fleet.BenchPools;
 import io.nexus.cli.bench.fleet.CallMode;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.load.Job;
-import io.nexus.cli.bench.verify.PoolBook;
-import io.nexus.cli.bench.verify.Verdict;
-import io.nexus.cli.bench.workload.SingleCalls;
+import io.nexus.cli.bench.verify.PoolLedger;
+import io.nexus.cli.bench.verify.Verification;
+import io.nexus.cli.bench.workload.StripedCalls;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Version;
@@ -26,29 +26,29 @@ public final class NexusSystem implements Rival {
     private static final int CONNECTIONS = 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private final OwnCluster cluster;
+    private final BenchCluster cluster;
     private final Fleet fleet;
-    private final Verdict verdict = new Verdict();
-    private final SingleCalls calls;
-    private final Holders holders;
+    private final Verification verification = new Verification();
+    private final StripedCalls calls;
+    private final SubscriberJobs jobs;
 
     /**
-     * @param isPatient whether the nodes use the C2 compiler, as they do on dedicated machines. On a few shared cores,
+     * @param useC2 whether the nodes use the C2 compiler, as they do on dedicated machines. On a few shared cores,
      *     C2 only pays off after minutes of warm-up.
      */
-    NexusSystem(PeersOptions options, Path dir, int addresses, CallMode carriage, boolean isPatient) {
-        this.holders = new Holders(addresses);
-        Map<String, String> environment = new HashMap<>(OwnCluster.segments(options.segments()));
-        if (isPatient) {
+    NexusSystem(PeersOptions options, Path dir, int addresses, CallMode callMode, boolean useC2) {
+        this.jobs = new SubscriberJobs(addresses);
+        Map<String, String> environment = new HashMap<>(BenchCluster.segmentsEnvironment(options.segments()));
+        if (useC2) {
             environment.put("NEXUS_COMPILER", "full");
         }
-        this.cluster = OwnCluster.start(NODES, dir, options.basePort(), options.launcher(), false, environment);
+        this.cluster = BenchCluster.start(NODES, dir, options.basePort(), options.launcher(), false, environment);
         try {
-            this.fleet = Fleet.open(cluster.servers(), CONNECTIONS, carriage, TIMEOUT);
-            BenchPools pools = new BenchPools(fleet, verdict);
+            this.fleet = Fleet.open(cluster.servers(), CONNECTIONS, callMode, TIMEOUT);
+            BenchPools pools = new BenchPools(fleet, verification);
             int each = (addresses + options.pools() - 1) / options.pools();
-            List<PoolBook> books = pools.create(options.pools(), each, each);
-            this.calls = new SingleCalls(books, fleet.target("any", pools));
+            List<PoolLedger> ledgers = pools.create(options.pools(), each, each);
+            this.calls = new StripedCalls(ledgers, fleet.target("any", pools));
         } catch (RuntimeException e) {
             cluster.close();
             throw e;
@@ -67,12 +67,12 @@ public final class NexusSystem implements Rival {
 
     @Override
     public Job allocate() {
-        return holders.allocate(calls::allocate);
+        return jobs.allocate(calls::allocate);
     }
 
     @Override
     public Job lookup() {
-        return holders.lookup(calls::lookup);
+        return jobs.lookup(calls::lookup);
     }
 
     @Override
@@ -85,8 +85,8 @@ public final class NexusSystem implements Rival {
     public void close() {
         fleet.close();
         cluster.close();
-        if (verdict.violations() > 0) {
-            throw new CommandException(ExitCode.FAILED, verdict + ": " + verdict.first());
+        if (verification.violations() > 0) {
+            throw new CommandException(ExitCode.FAILED, verification + ": " + verification.firstViolations());
         }
     }
 }

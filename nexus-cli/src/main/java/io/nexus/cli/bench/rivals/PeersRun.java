@@ -21,7 +21,7 @@ public final class PeersRun {
     private PeersRun() {}
 
     public static void run(PeersOptions options, PrintWriter out, ProgressLine progress) throws InterruptedException {
-        Path dir = directory();
+        Path dir = createWorkDir();
         ComparisonReport report = compare(new Comparison(options, dir, progress), options);
         progress.clear();
         report.table().print(out, Colors.detect());
@@ -72,7 +72,7 @@ public final class PeersRun {
     }
 
     /** Creates the working directory. It is world-readable because PostgreSQL may run as another user. */
-    private static Path directory() {
+    private static Path createWorkDir() {
         try {
             Path dir = Files.createTempDirectory("nexus-bench-peers");
             Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));

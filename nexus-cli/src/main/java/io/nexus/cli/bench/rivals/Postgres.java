@@ -28,7 +28,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 final class Postgres implements Rival {
     private static final String USER = "postgres";
-    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final String ALLOCATE =
             "UPDATE pool SET subscriber = ? WHERE address = (SELECT address FROM pool WHERE subscriber IS NULL"
@@ -41,13 +41,13 @@ final class Postgres implements Rival {
     private final List<PreparedStatement> lookupBySlot = new ArrayList<>();
     private final ThreadPoolExecutor threads;
     private final String version;
-    private final Holders holders;
+    private final SubscriberJobs jobs;
 
     /**
      * @param initdb the {@code initdb} program, in the same directory as {@code postgres}
      */
     Postgres(Path initdb, Path dir, int port, int addresses, int inFlight) {
-        this.holders = new Holders(addresses);
+        this.jobs = new SubscriberJobs(addresses);
         this.version = ServerProcess.run(
                         dir, List.of(initdb.resolveSibling("postgres").toString(), "--version"))
                 .replaceAll("postgres \\(PostgreSQL\\) ([0-9.]+).*", "PostgreSQL $1");
@@ -57,12 +57,13 @@ final class Postgres implements Rival {
         if (root) { // PostgreSQL refuses to run as root.
             ServerProcess.run(dir, List.of("chown", USER, dir.toString()));
         }
-        ServerProcess.run(dir, as(root, initdb.toString(), "-A", "trust", "-U", USER, "-D", data.toString()));
+        ServerProcess.run(
+                dir, asPostgresUser(root, initdb.toString(), "-A", "trust", "-U", USER, "-D", data.toString()));
         this.server = ServerProcess.start(
                 "postgres",
                 dir,
                 Map.of("LC_ALL", "C"),
-                as(
+                asPostgresUser(
                         root,
                         initdb.resolveSibling("postgres").toString(),
                         "-D",
@@ -88,7 +89,7 @@ final class Postgres implements Rival {
         }
     }
 
-    private static List<String> as(boolean root, String... command) {
+    private static List<String> asPostgresUser(boolean root, String... command) {
         List<String> all = new ArrayList<>();
         if (root) {
             all.addAll(List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--clear-groups"));
@@ -121,7 +122,7 @@ final class Postgres implements Rival {
 
     /** Retries, because PostgreSQL listens on its port before it accepts sessions. */
     private static Connection connectWhenReady(PGSimpleDataSource source) throws SQLException {
-        long deadline = System.nanoTime() + START_NANOS;
+        long deadline = System.nanoTime() + START_TIMEOUT_NANOS;
         while (true) {
             try {
                 return source.getConnection();
@@ -146,12 +147,12 @@ final class Postgres implements Rival {
 
     @Override
     public Job allocate() {
-        return holders.allocate((subscriber, ticket) -> call(allocateBySlot, subscriber, ticket));
+        return jobs.allocate((subscriber, ticket) -> call(allocateBySlot, subscriber, ticket));
     }
 
     @Override
     public Job lookup() {
-        return holders.lookup((subscriber, ticket) -> call(lookupBySlot, subscriber, ticket));
+        return jobs.lookup((subscriber, ticket) -> call(lookupBySlot, subscriber, ticket));
     }
 
     /** Runs the slot's statement in auto-commit mode, which takes one round trip. */
@@ -159,7 +160,7 @@ final class Postgres implements Rival {
         threads.execute(() -> {
             boolean found;
             try {
-                found = returnsRow(bySlot.get(ticket.slot()), Holders.name(subscriber));
+                found = returnsRow(bySlot.get(ticket.slot()), SubscriberJobs.name(subscriber));
             } catch (SQLException e) {
                 ticket.failed(0, "ERROR");
                 return;
@@ -198,15 +199,15 @@ final class Postgres implements Rival {
     }
 
     /** Returns the directories in which Debian installs PostgreSQL's programs, newest version first. */
-    static List<Path> places() {
-        List<Path> places = new ArrayList<>();
+    static List<Path> debianBinDirs() {
+        List<Path> dirs = new ArrayList<>();
         Path root = Path.of("/usr/lib/postgresql");
         for (int version = 30; version >= 12; version--) {
             Path bin = root.resolve(version + "/bin");
             if (Files.isDirectory(bin)) {
-                places.add(bin);
+                dirs.add(bin);
             }
         }
-        return places;
+        return dirs;
     }
 }

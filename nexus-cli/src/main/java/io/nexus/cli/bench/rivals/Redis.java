@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Redis implements Rival {
     private static final int CONNECTIONS = 4;
-    private static final int FILL_STEP = 100_000;
+    private static final int FILL_BATCH_SIZE = 100_000;
     private static final String ALLOCATE =
             "local held = redis.call('GET', 's:' .. ARGV[1]) if held then return held end "
                     + "local address = redis.call('LPOP', 'free') if not address then return false end "
@@ -29,15 +29,15 @@ final class Redis implements Rival {
     private final ServerProcess server;
     private final List<RespConnection> connections = new ArrayList<>();
     private final String version;
-    private final String script;
-    private final Holders holders;
+    private final String scriptSha;
+    private final SubscriberJobs jobs;
 
     Redis(Path program, Path dir, int port, String fsync, int addresses) {
         this.fsync = fsync;
         this.version = "Redis "
                 + ServerProcess.run(dir, List.of(program.toString(), "--version"))
                         .replaceAll(".*v=([0-9.]+).*", "$1");
-        this.holders = new Holders(addresses);
+        this.jobs = new SubscriberJobs(addresses);
         this.server = ServerProcess.start(
                 "redis",
                 dir,
@@ -61,23 +61,23 @@ final class Redis implements Rival {
             for (int i = 0; i < CONNECTIONS; i++) {
                 connections.add(new RespConnection(port));
             }
-            for (int from = 0; from < addresses; from += FILL_STEP) {
-                int to = Math.min(addresses, from + FILL_STEP) - 1;
-                ask("EVAL", "for i=" + from + "," + to + " do redis.call('RPUSH', 'free', i) end return 1", "0");
+            for (int from = 0; from < addresses; from += FILL_BATCH_SIZE) {
+                int to = Math.min(addresses, from + FILL_BATCH_SIZE) - 1;
+                execute("EVAL", "for i=" + from + "," + to + " do redis.call('RPUSH', 'free', i) end return 1", "0");
             }
-            this.script = ask("SCRIPT", "LOAD", ALLOCATE);
+            this.scriptSha = execute("SCRIPT", "LOAD", ALLOCATE);
         } catch (IOException | RuntimeException e) {
             close();
             throw new CommandException(ExitCode.FAILED, "Cannot set up Redis: " + e);
         }
     }
 
-    private String ask(String... words) {
-        CompletableFuture<RespConnection.Reply> answer = new CompletableFuture<>();
-        connections.get(0).send(answer::complete, words);
-        RespConnection.Reply reply = answer.orTimeout(60, TimeUnit.SECONDS).join();
+    private String execute(String... command) {
+        CompletableFuture<RespConnection.Reply> response = new CompletableFuture<>();
+        connections.get(0).send(response::complete, command);
+        RespConnection.Reply reply = response.orTimeout(60, TimeUnit.SECONDS).join();
         if (reply.error() != null || reply.text() == null) {
-            throw new IllegalStateException(words[0] + " failed: " + reply.error());
+            throw new IllegalStateException(command[0] + " failed: " + reply.error());
         }
         return reply.text();
     }
@@ -98,17 +98,17 @@ final class Redis implements Rival {
 
     @Override
     public Job allocate() {
-        return holders.allocate((subscriber, ticket) -> connection(ticket)
-                .send(reply -> ended(reply, ticket), "EVALSHA", script, "0", Holders.name(subscriber)));
+        return jobs.allocate((subscriber, ticket) -> connection(ticket)
+                .send(reply -> complete(reply, ticket), "EVALSHA", scriptSha, "0", SubscriberJobs.name(subscriber)));
     }
 
     @Override
     public Job lookup() {
-        return holders.lookup((subscriber, ticket) ->
-                connection(ticket).send(reply -> ended(reply, ticket), "GET", "s:" + Holders.name(subscriber)));
+        return jobs.lookup((subscriber, ticket) -> connection(ticket)
+                .send(reply -> complete(reply, ticket), "GET", "s:" + SubscriberJobs.name(subscriber)));
     }
 
-    private static void ended(RespConnection.Reply reply, Job.Ticket ticket) {
+    private static void complete(RespConnection.Reply reply, Job.Ticket ticket) {
         if (reply.error() != null) {
             ticket.failed(0, reply.error());
         } else if (reply.text() == null) {

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * shared cores.
  */
 final class RespConnection implements AutoCloseable {
-    private static final int BUFFER = 64 << 10;
+    private static final int BUFFER_BYTES = 64 << 10;
 
     private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
-    private final Queue<Consumer<Reply>> waiting = new ArrayDeque<>();
+    private final Queue<Consumer<Reply>> pending = new ArrayDeque<>();
     private final Thread reader;
 
     /**
@@ -40,27 +40,27 @@ final class RespConnection implements AutoCloseable {
     RespConnection(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER));
-        out = new BufferedOutputStream(socket.getOutputStream(), BUFFER);
+        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
+        out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
         reader = new Thread(this::readAll, "redis-reader");
         reader.setDaemon(true);
         reader.start();
     }
 
-    void send(Consumer<Reply> onReply, String... words) {
+    void send(Consumer<Reply> onReply, String... arguments) {
         StringBuilder command = new StringBuilder(128);
-        command.append('*').append(words.length).append("\r\n");
-        for (String word : words) { // Commands are ASCII, so a string's length is its size in bytes.
+        command.append('*').append(arguments.length).append("\r\n");
+        for (String argument : arguments) { // Commands are ASCII, so a string's length is its size in bytes.
             command.append('$')
-                    .append(word.length())
+                    .append(argument.length())
                     .append("\r\n")
-                    .append(word)
+                    .append(argument)
                     .append("\r\n");
         }
         byte[] bytes = command.toString().getBytes(StandardCharsets.US_ASCII);
         try {
             synchronized (out) {
-                waiting.add(onReply);
+                pending.add(onReply);
                 out.write(bytes);
                 if (Thread.currentThread() != reader) {
                     out.flush();
@@ -82,20 +82,20 @@ final class RespConnection implements AutoCloseable {
                 Reply reply = read();
                 Consumer<Reply> next;
                 synchronized (out) {
-                    next = waiting.remove();
+                    next = pending.remove();
                 }
                 next.accept(reply);
             }
         } catch (IOException e) {
-            fail();
+            failPending();
         }
     }
 
-    private void fail() {
+    private void failPending() {
         while (true) {
             Consumer<Reply> next;
             synchronized (out) {
-                next = waiting.poll();
+                next = pending.poll();
             }
             if (next == null) {
                 return;

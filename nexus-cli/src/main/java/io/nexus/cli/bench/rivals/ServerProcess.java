@@ -21,19 +21,19 @@ import java.util.stream.Stream;
 
 /** A server process of a rival. A shutdown hook kills it if this JVM exits first. Not thread-safe. */
 final class ServerProcess implements AutoCloseable {
-    private static final long STOP_SECONDS = 20;
+    private static final long STOP_TIMEOUT_SECONDS = 20;
     private static final long POLL_NANOS = 50_000_000;
 
     private final Process process;
     private final String name;
     private final Path log;
-    private final Thread atExit;
+    private final Thread shutdownHook;
 
     private ServerProcess(Process process, String name, Path log) {
         this.process = process;
         this.name = name;
         this.log = log;
-        this.atExit = new Thread(process::destroyForcibly, "bench-end-" + name);
+        this.shutdownHook = new Thread(process::destroyForcibly, "bench-end-" + name);
     }
 
     /**
@@ -49,7 +49,7 @@ final class ServerProcess implements AutoCloseable {
             builder.redirectOutput(log.toFile());
             builder.redirectInput(new File("/dev/null"));
             ServerProcess server = new ServerProcess(builder.start(), name, log);
-            Runtime.getRuntime().addShutdownHook(server.atExit);
+            Runtime.getRuntime().addShutdownHook(server.shutdownHook);
             return server;
         } catch (IOException e) {
             throw new CommandException(ExitCode.FAILED, "Cannot start " + name + ": " + e.getMessage());
@@ -87,21 +87,21 @@ final class ServerProcess implements AutoCloseable {
     /**
      * Searches for a program on {@code PATH}, where the user can choose a version, and then in the given directories.
      */
-    static Optional<Path> find(String program, List<Path> further) {
-        List<Path> places = new ArrayList<>();
+    static Optional<Path> find(String program, List<Path> extraDirs) {
+        List<Path> dirs = new ArrayList<>();
         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(Path::of)
-                .forEach(places::add);
-        places.addAll(further);
-        return places.stream()
+                .forEach(dirs::add);
+        dirs.addAll(extraDirs);
+        return dirs.stream()
                 .map(dir -> dir.resolve(program))
                 .filter(Files::isExecutable)
                 .findFirst();
     }
 
     /** Waits until the port accepts connections. */
-    void awaitPort(int port, Duration limit) {
-        long deadline = System.nanoTime() + limit.toNanos();
+    void awaitPort(int port, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!listens(port)) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 throw new CommandException(ExitCode.FAILED, name + " did not start. See " + log);
@@ -133,13 +133,13 @@ final class ServerProcess implements AutoCloseable {
     public void close() {
         process.destroy();
         try {
-            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
         }
-        Runtime.getRuntime().removeShutdownHook(atExit);
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
 }

@@ -22,7 +22,7 @@ final class StreamedEchoService extends StreamServiceGrpc.StreamServiceImplBase 
             }
 
             @Override
-            public void onError(Throwable gone) {
+            public void onError(Throwable cause) {
                 // The client disconnects at the end of every run.
             }
 
@@ -36,7 +36,7 @@ final class StreamedEchoService extends StreamServiceGrpc.StreamServiceImplBase 
     private static Reply.Builder reply(Call call) {
         Reply.Builder reply = Reply.newBuilder().setId(call.getId());
         return call.hasAllocate()
-                ? reply.setAllocated(EchoService.allocated(call.getAllocate()))
-                : reply.setLookedUp(EchoService.found(call.getLookupBySubscriber()));
+                ? reply.setAllocated(EchoService.allocateResponse(call.getAllocate()))
+                : reply.setLookedUp(EchoService.lookupResponse(call.getLookupBySubscriber()));
     }
 }

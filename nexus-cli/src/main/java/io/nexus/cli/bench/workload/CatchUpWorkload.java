@@ -5,7 +5,7 @@ import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.bench.fleet.FleetNode;
 import io.nexus.cli.bench.report.BenchReport.Figure;
-import io.nexus.cli.bench.verify.PoolBook;
+import io.nexus.cli.bench.verify.PoolLedger;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.time.Duration;
@@ -24,106 +24,107 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatchUpWorkload implements Workload {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final Duration ASK_TIMEOUT = Duration.ofMillis(500);
-    private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(10);
 
     @Override
-    public void run(Session session) throws InterruptedException {
-        if (session.fleet().nodes().size() < 2) {
+    public void run(WorkloadContext context) throws InterruptedException {
+        if (context.fleet().nodes().size() < 2) {
             throw new CommandException(ExitCode.USAGE, "The catchup workload needs a cluster of at least two nodes.");
         }
-        int subscribers = session.plan().subscribers();
-        session.watching().step("create a pool");
-        PoolBook book = session.pools().create(1, subscribers, subscribers).get(0);
-        FleetNode away = choose(session, book);
-        FleetNode witness = session.fleet().node(session.pools().owner(book));
-        try (NexusClient itself = new NexusClient(List.of(away.grpc()), ASK_TIMEOUT);
-                NexusClient other = new NexusClient(List.of(witness.grpc()), Duration.ofSeconds(5))) {
-            stop(session, away, itself);
+        int subscribers = context.plan().subscribers();
+        context.progress().step("create a pool");
+        PoolLedger ledger = context.pools().create(1, subscribers, subscribers).get(0);
+        FleetNode stopped = chooseNode(context, ledger);
+        FleetNode leader = context.fleet().node(context.pools().leaderId(ledger));
+        try (NexusClient nodeClient = new NexusClient(List.of(stopped.grpc()), STATUS_TIMEOUT);
+                NexusClient leaderClient = new NexusClient(List.of(leader.grpc()), Duration.ofSeconds(5))) {
+            stop(context, stopped, nodeClient);
             CheckedCalls calls = new CheckedCalls(
-                    List.of(book), (pool, number) -> session.fleet().calls(witness));
-            session.populate(calls, subscribers, 0);
-            Map<Integer, Long> goal = positions(other.status().join());
-            session.report().add(new Figure("allocations while it was away", subscribers, ""));
-            start(session, away, itself);
-            watch(session, itself, goal);
+                    List.of(ledger), (pool, number) -> context.fleet().calls(leader));
+            context.populate(calls, subscribers, 0);
+            Map<Integer, Long> targetPositions = positions(leaderClient.status().join());
+            context.report().add(new Figure("allocations while it was away", subscribers, ""));
+            start(context, stopped, nodeClient);
+            measureCatchUp(context, nodeClient, targetPositions);
         }
     }
 
-    private static FleetNode choose(Session session, PoolBook book) {
-        String owner = session.pools().owner(book);
-        if (!session.plan().node().isEmpty()) {
-            FleetNode node = session.fleet().node(session.plan().node());
-            if (node.id().equals(owner)) {
-                session.report().note(node.name() + " led the pool's segment, so the figures include an election.");
+    private static FleetNode chooseNode(WorkloadContext context, PoolLedger ledger) {
+        String leaderId = context.pools().leaderId(ledger);
+        if (!context.plan().node().isEmpty()) {
+            FleetNode node = context.fleet().node(context.plan().node());
+            if (node.id().equals(leaderId)) {
+                context.report().note(node.name() + " led the pool's segment, so the figures include an election.");
             }
             return node;
         }
-        return session.fleet().nodes().stream()
-                .filter(node -> !node.id().equals(owner))
+        return context.fleet().nodes().stream()
+                .filter(node -> !node.id().equals(leaderId))
                 .reduce((first, second) -> second)
                 .orElseThrow();
     }
 
-    private static void stop(Session session, FleetNode node, NexusClient itself) {
-        if (session.nodeSwitch().isPresent()) {
-            session.watching().step("kill " + node.name());
-            session.nodeSwitch().get().kill(node.name());
+    private static void stop(WorkloadContext context, FleetNode node, NexusClient nodeClient) {
+        if (context.nodeControl().isPresent()) {
+            context.progress().step("kill " + node.name());
+            context.nodeControl().get().kill(node.name());
             return;
         }
-        session.watching().step("waiting: stop " + node.name() + " now");
-        await(() -> status(itself) == null, node.name() + " was not stopped");
+        context.progress().step("waiting: stop " + node.name() + " now");
+        await(() -> status(nodeClient) == null, node.name() + " was not stopped");
     }
 
-    private static void start(Session session, FleetNode node, NexusClient itself) {
-        if (session.nodeSwitch().isPresent()) {
-            session.watching().step("start " + node.name());
-            session.nodeSwitch().get().start(node.name());
+    private static void start(WorkloadContext context, FleetNode node, NexusClient nodeClient) {
+        if (context.nodeControl().isPresent()) {
+            context.progress().step("start " + node.name());
+            context.nodeControl().get().start(node.name());
             return;
         }
-        session.watching().step("waiting: start " + node.name() + " again now");
-        await(() -> status(itself) != null, node.name() + " was not started again");
-        session.report()
+        context.progress().step("waiting: start " + node.name() + " again now");
+        await(() -> status(nodeClient) != null, node.name() + " was not started again");
+        context.report()
                 .note("The times count from the node's first response, because the benchmark did not start it.");
     }
 
-    private static void watch(Session session, NexusClient itself, Map<Integer, Long> goal) {
+    private static void measureCatchUp(
+            WorkloadContext context, NexusClient nodeClient, Map<Integer, Long> targetPositions) {
         long start = System.nanoTime();
-        double[] after = {-1, -1, -1}; // Seconds until the node responds, is ready and has caught up.
+        double[] secondsUntil = {-1, -1, -1}; // Seconds until the node responds, is ready and has caught up.
         await(
                 () -> {
-                    StatusResponse status = status(itself);
+                    StatusResponse status = status(nodeClient);
                     double now = (System.nanoTime() - start) / 1e9;
                     if (status != null) {
-                        note(after, 0, now);
+                        recordOnce(secondsUntil, 0, now);
                         if (status.getReady()) {
-                            note(after, 1, now);
+                            recordOnce(secondsUntil, 1, now);
                         }
-                        if (reached(positions(status), goal)) {
-                            note(after, 2, now);
+                        if (reached(positions(status), targetPositions)) {
+                            recordOnce(secondsUntil, 2, now);
                         }
                     }
-                    return after[1] >= 0 && after[2] >= 0;
+                    return secondsUntil[1] >= 0 && secondsUntil[2] >= 0;
                 },
                 "The node did not catch up");
         // The figures' names identify them in the JSON report. The last one is the time to catch up.
-        session.report().add(new Figure("first answer after its start", after[0], "s"));
-        session.report().add(new Figure("ready after its start", after[1], "s"));
-        session.report().add(new Figure("level with what was written after its start", after[2], "s"));
+        context.report().add(new Figure("first answer after its start", secondsUntil[0], "s"));
+        context.report().add(new Figure("ready after its start", secondsUntil[1], "s"));
+        context.report().add(new Figure("level with what was written after its start", secondsUntil[2], "s"));
     }
 
-    private static void note(double[] after, int what, double now) {
-        if (after[what] < 0) {
-            after[what] = now;
+    private static void recordOnce(double[] secondsUntil, int milestone, double now) {
+        if (secondsUntil[milestone] < 0) {
+            secondsUntil[milestone] = now;
         }
     }
 
-    private static void await(java.util.function.BooleanSupplier condition, String otherwise) {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+    private static void await(java.util.function.BooleanSupplier condition, String timeoutMessage) {
+        long deadline = System.nanoTime() + WAIT_TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 throw new CommandException(
-                        ExitCode.UNAVAILABLE, otherwise + " within " + LIMIT.toMinutes() + " minutes.");
+                        ExitCode.UNAVAILABLE, timeoutMessage + " within " + WAIT_TIMEOUT.toMinutes() + " minutes.");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
@@ -146,8 +147,8 @@ final class CatchUpWorkload implements Workload {
         return positions;
     }
 
-    static boolean reached(Map<Integer, Long> positions, Map<Integer, Long> goal) {
-        return goal.entrySet().stream()
-                .allMatch(wanted -> positions.getOrDefault(wanted.getKey(), -1L) >= wanted.getValue());
+    static boolean reached(Map<Integer, Long> positions, Map<Integer, Long> targetPositions) {
+        return targetPositions.entrySet().stream()
+                .allMatch(target -> positions.getOrDefault(target.getKey(), -1L) >= target.getValue());
     }
 }

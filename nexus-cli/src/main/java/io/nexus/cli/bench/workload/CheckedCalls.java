@@ -13,7 +13,7 @@ import io.nexus.cli.bench.fleet.Calls;
 import io.nexus.cli.bench.fleet.FailureReason;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.load.Job.Ticket;
-import io.nexus.cli.bench.verify.PoolBook;
+import io.nexus.cli.bench.verify.PoolLedger;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -22,46 +22,47 @@ import java.util.function.Consumer;
  * ticket. Pools are identified by their index. Thread-safe.
  */
 final class CheckedCalls {
-    private final List<PoolBook> books;
+    private final List<PoolLedger> ledgers;
     private final Fleet.Target target;
 
-    CheckedCalls(List<PoolBook> books, Fleet.Target target) {
-        this.books = List.copyOf(books);
+    CheckedCalls(List<PoolLedger> ledgers, Fleet.Target target) {
+        this.ledgers = List.copyOf(ledgers);
         this.target = target;
     }
 
     int pools() {
-        return books.size();
+        return ledgers.size();
     }
 
-    PoolBook book(int pool) {
-        return books.get(pool);
+    PoolLedger ledger(int pool) {
+        return ledgers.get(pool);
     }
 
-    private Calls to(int pool, Ticket ticket) {
+    private Calls route(int pool, Ticket ticket) {
         return target.of(pool, ticket.number());
     }
 
     void allocate(int pool, int subscriber, long ttlSeconds, Ticket ticket, int kind) {
-        allocate(pool, subscriber, ttlSeconds, ticket, kind, answer -> {});
+        allocate(pool, subscriber, ttlSeconds, ticket, kind, response -> {});
     }
 
     /**
-     * @param more receives the response before the ticket is completed
+     * @param onResponse receives the response before the ticket is completed
      */
-    void allocate(int pool, int subscriber, long ttlSeconds, Ticket ticket, int kind, Consumer<AllocateResponse> more) {
-        PoolBook book = books.get(pool);
+    void allocate(
+            int pool, int subscriber, long ttlSeconds, Ticket ticket, int kind, Consumer<AllocateResponse> onResponse) {
+        PoolLedger ledger = ledgers.get(pool);
         AllocateRequest request = AllocateRequest.newBuilder()
-                .setSubscriberId(book.enter(subscriber))
-                .setPoolId(book.pool())
+                .setSubscriberId(ledger.markUsed(subscriber))
+                .setPoolId(ledger.pool())
                 .setTtlSeconds(ttlSeconds)
                 .build();
-        to(pool, ticket)
+        route(pool, ticket)
                 .allocate(
                         request,
-                        answer -> {
-                            book.granted(subscriber, answer.getAllocation());
-                            more.accept(answer);
+                        response -> {
+                            ledger.recordAllocation(subscriber, response.getAllocation());
+                            onResponse.accept(response);
                             ticket.succeeded(kind);
                         },
                         failed(ticket, kind));
@@ -75,70 +76,70 @@ final class CheckedCalls {
      * @param gateway the subscriber's new BNG, or empty to keep the current one
      */
     void renew(int pool, int subscriber, long ttlSeconds, String gateway, Ticket ticket, int kind) {
-        PoolBook book = books.get(pool);
+        PoolLedger ledger = ledgers.get(pool);
         RenewRequest request = RenewRequest.newBuilder()
-                .setSubscriberId(book.enter(subscriber))
-                .setPoolId(book.pool())
+                .setSubscriberId(ledger.markUsed(subscriber))
+                .setPoolId(ledger.pool())
                 .setTtlSeconds(ttlSeconds)
                 .setGatewayId(gateway)
                 .build();
-        to(pool, ticket)
+        route(pool, ticket)
                 .renew(
                         request,
-                        answer -> {
-                            book.granted(subscriber, answer.getAllocation());
+                        response -> {
+                            ledger.recordAllocation(subscriber, response.getAllocation());
                             ticket.succeeded(kind);
                         },
                         failed(ticket, kind));
     }
 
     void release(int pool, int subscriber, Ticket ticket, int kind) {
-        PoolBook book = books.get(pool);
+        PoolLedger ledger = ledgers.get(pool);
         ReleaseRequest request = ReleaseRequest.newBuilder()
-                .setSubscriberId(book.enter(subscriber))
-                .setPoolId(book.pool())
+                .setSubscriberId(ledger.markUsed(subscriber))
+                .setPoolId(ledger.pool())
                 .build();
-        book.letGo(subscriber);
-        to(pool, ticket).release(request, answer -> ticket.succeeded(kind), failed(ticket, kind));
+        ledger.recordRelease(subscriber);
+        route(pool, ticket).release(request, response -> ticket.succeeded(kind), failed(ticket, kind));
     }
 
     /** Looks up a subscriber that holds an address throughout the call. */
     void lookup(int pool, int subscriber, Ticket ticket, int kind) {
-        PoolBook book = books.get(pool);
-        lookup(pool, book.name(subscriber), ticket, kind, found -> book.found(subscriber, found));
+        PoolLedger ledger = ledgers.get(pool);
+        lookup(pool, ledger.subscriberId(subscriber), ticket, kind, found -> ledger.checkLookup(subscriber, found));
     }
 
-    void lookupNobody(int pool, Ticket ticket, int kind) {
-        String nobody = "nobody-" + ticket.number();
-        lookup(pool, nobody, ticket, kind, found -> books.get(pool).nobody(nobody, found));
+    void lookupUnknownSubscriber(int pool, Ticket ticket, int kind) {
+        String unknownId = "nobody-" + ticket.number();
+        lookup(pool, unknownId, ticket, kind, found -> ledgers.get(pool).checkMiss(unknownId, found));
     }
 
     private void lookup(int pool, String name, Ticket ticket, int kind, Consumer<List<Allocation>> check) {
         LookupRequest request = LookupRequest.newBuilder()
                 .setSubscriberId(name)
-                .setPoolId(books.get(pool).pool())
+                .setPoolId(ledgers.get(pool).pool())
                 .build();
-        to(pool, ticket).lookup(request, checked(check, ticket, kind), failed(ticket, kind));
+        route(pool, ticket).lookup(request, checked(check, ticket, kind), failed(ticket, kind));
     }
 
     /** Looks up the address of a subscriber that holds it throughout the call. */
     void lookupAddress(int pool, int subscriber, Ticket ticket, int kind) {
-        PoolBook book = books.get(pool);
-        lookupAddress(pool, book.address(subscriber), ticket, kind, found -> book.found(subscriber, found));
+        PoolLedger ledger = ledgers.get(pool);
+        lookupAddress(pool, ledger.address(subscriber), ticket, kind, found -> ledger.checkLookup(subscriber, found));
     }
 
     /** Looks up the default gateway, which is never allocated. A node confirms such a miss with the segment leader. */
     void lookupFreeAddress(int pool, Ticket ticket, int kind) {
-        PoolBook book = books.get(pool);
-        lookupAddress(pool, book.gateway(), ticket, kind, found -> book.nobody(book.gateway(), found));
+        PoolLedger ledger = ledgers.get(pool);
+        lookupAddress(pool, ledger.gateway(), ticket, kind, found -> ledger.checkMiss(ledger.gateway(), found));
     }
 
     private void lookupAddress(int pool, String ip, Ticket ticket, int kind, Consumer<List<Allocation>> check) {
         LookupByIPRequest request = LookupByIPRequest.newBuilder()
                 .setIp(ip)
-                .setSpace(books.get(pool).space())
+                .setSpace(ledgers.get(pool).space())
                 .build();
-        to(pool, ticket).lookupByIp(request, checked(check, ticket, kind), failed(ticket, kind));
+        route(pool, ticket).lookupByIp(request, checked(check, ticket, kind), failed(ticket, kind));
     }
 
     /**
@@ -147,26 +148,26 @@ final class CheckedCalls {
      * @param intervalsMax the maximum number of history entries that a correct response has
      */
     void whoHad(int pool, int subscriber, long fromMillis, long toMillis, int intervalsMax, Ticket ticket, int kind) {
-        PoolBook book = books.get(pool);
+        PoolLedger ledger = ledgers.get(pool);
         WhoHadRequest request = WhoHadRequest.newBuilder()
-                .setIp(book.address(subscriber))
-                .setSpace(book.space())
+                .setIp(ledger.address(subscriber))
+                .setSpace(ledger.space())
                 .setFromMs(fromMillis)
                 .setToMs(toMillis)
                 .build();
-        to(pool, ticket)
+        route(pool, ticket)
                 .whoHad(
                         request,
-                        answer -> {
-                            book.had(subscriber, answer.getTenuresList(), intervalsMax);
+                        response -> {
+                            ledger.checkHistory(subscriber, response.getTenuresList(), intervalsMax);
                             ticket.succeeded(kind);
                         },
                         failed(ticket, kind));
     }
 
     private static Consumer<LookupResponse> checked(Consumer<List<Allocation>> check, Ticket ticket, int kind) {
-        return answer -> {
-            check.accept(answer.getAllocationsList());
+        return response -> {
+            check.accept(response.getAllocationsList());
             ticket.succeeded(kind);
         };
     }

@@ -1,10 +1,10 @@
 package io.nexus.cli.bench.workload;
 
 import io.nexus.cli.bench.fleet.FleetNode;
-import io.nexus.cli.bench.load.Bounds;
+import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
-import io.nexus.cli.bench.load.Pace;
-import io.nexus.cli.bench.load.Steps;
+import io.nexus.cli.bench.load.LoadModel;
+import io.nexus.cli.bench.load.RunLimits;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -14,70 +14,76 @@ import java.util.stream.IntStream;
  * acknowledgement until each node returns the write from its own replica.
  */
 final class SyncWorkload implements Workload {
-    private static final double RATE = 200;
-    private static final double FOLLOWED_PER_SECOND = 25;
+    private static final double DEFAULT_CALLS_PER_SECOND = 200;
+    private static final double SAMPLES_PER_SECOND = 25;
 
     @Override
-    public void run(Session session) throws InterruptedException {
-        Plan plan = session.plan();
-        double rate = plan.pace() instanceof Pace.Open open ? open.perSecond() : RATE;
-        Pace pace = new Pace.Open(rate, Math.max(1_024, plan.pace().inFlight()));
+    public void run(WorkloadContext context) throws InterruptedException {
+        WorkloadPlan plan = context.plan();
+        double rate = plan.loadModel() instanceof LoadModel.Open open ? open.perSecond() : DEFAULT_CALLS_PER_SECOND;
+        LoadModel loadModel =
+                new LoadModel.Open(rate, Math.max(1_024, plan.loadModel().inFlight()));
         long calls = plan.count() + plan.warmupCount();
-        CheckedCalls checked = session.createPools(calls, calls);
-        long every = Math.max(1, Math.round(rate / FOLLOWED_PER_SECOND));
+        CheckedCalls checked = context.createPools(calls, calls);
+        long sampleInterval = Math.max(1, Math.round(rate / SAMPLES_PER_SECOND));
         AtomicLong next = new AtomicLong();
-        session.warmUp(Steps.of("allocate", ticket -> allocate(checked, next, ticket, List.of(), every)));
-        List<String> owners = owners(session, checked); // Read after the warm-up: a new cluster still moves leaders.
-        List<VisibilityWatch> watches = watches(session, owners);
-        Job job = Steps.of("allocate", ticket -> allocate(checked, next, ticket, watches, every));
-        session.measure("sync", job, pace, new Bounds(plan.duration(), plan.count(), plan.drain()));
-        session.watching().step("wait for the last writes to become visible");
-        for (VisibilityWatch watch : watches) {
-            watch.finish();
-            session.report().add(watch.row());
-            if (watch.skipped() > 0) {
-                session.report()
-                        .note(watch.node().name() + ": " + watch.skipped()
+        context.warmUp(
+                FunctionJob.of("allocate", ticket -> allocate(checked, next, ticket, List.of(), sampleInterval)));
+        List<String> leaders = leaders(context, checked); // Read after the warm-up: a new cluster still moves leaders.
+        List<VisibilityProbe> probes = probes(context, leaders);
+        Job job = FunctionJob.of("allocate", ticket -> allocate(checked, next, ticket, probes, sampleInterval));
+        context.measure("sync", job, loadModel, new RunLimits(plan.duration(), plan.count(), plan.drain()));
+        context.progress().step("wait for the last writes to become visible");
+        for (VisibilityProbe probe : probes) {
+            probe.finish();
+            context.report().add(probe.row());
+            if (probe.skipped() > 0) {
+                context.report()
+                        .note(probe.node().name() + ": " + probe.skipped()
                                 + " writes were not sampled, because too many samples were in flight.");
             }
         }
-        if (!owners(session, checked).equals(owners)) {
-            session.report()
+        if (!leaders(context, checked).equals(leaders)) {
+            context.report()
                     .note("A segment leader changed. Later writes count as missing on the old and the new leader.");
         }
     }
 
-    private static List<VisibilityWatch> watches(Session session, List<String> owners) {
-        return session.fleet().nodes().stream()
-                .map(node -> new VisibilityWatch(node, session.fleet().calls(node), owned(node, owners)))
+    private static List<VisibilityProbe> probes(WorkloadContext context, List<String> leaders) {
+        return context.fleet().nodes().stream()
+                .map(node -> new VisibilityProbe(node, context.fleet().calls(node), ledBy(node, leaders)))
                 .toList();
     }
 
     /** Returns the node id of each pool's current segment leader. */
-    private static List<String> owners(Session session, CheckedCalls checked) {
+    private static List<String> leaders(WorkloadContext context, CheckedCalls checked) {
         return IntStream.range(0, checked.pools())
-                .mapToObj(pool -> session.pools().owner(checked.book(pool)))
+                .mapToObj(pool -> context.pools().leaderId(checked.ledger(pool)))
                 .toList();
     }
 
     /** Returns for each pool whether the node leads its segment. */
-    private static boolean[] owned(FleetNode node, List<String> owners) {
-        boolean[] owns = new boolean[owners.size()];
-        for (int i = 0; i < owns.length; i++) {
-            owns[i] = owners.get(i).equals(node.id());
+    private static boolean[] ledBy(FleetNode node, List<String> leaders) {
+        boolean[] leads = new boolean[leaders.size()];
+        for (int i = 0; i < leads.length; i++) {
+            leads[i] = leaders.get(i).equals(node.id());
         }
-        return owns;
+        return leads;
     }
 
     private static void allocate(
-            CheckedCalls checked, AtomicLong next, Job.Ticket ticket, List<VisibilityWatch> watches, long every) {
+            CheckedCalls checked,
+            AtomicLong next,
+            Job.Ticket ticket,
+            List<VisibilityProbe> probes,
+            long sampleInterval) {
         long number = next.getAndIncrement();
         int pool = (int) (number % checked.pools());
         int subscriber = (int) (number / checked.pools());
-        checked.allocate(pool, subscriber, 0, ticket, 0, answer -> {
-            if (number % every == 0) {
+        checked.allocate(pool, subscriber, 0, ticket, 0, response -> {
+            if (number % sampleInterval == 0) {
                 long now = System.nanoTime();
-                watches.forEach(watch -> watch.follow(checked.book(pool), pool, subscriber, answer.getToken(), now));
+                probes.forEach(probe -> probe.track(checked.ledger(pool), pool, subscriber, response.getToken(), now));
             }
         });
     }

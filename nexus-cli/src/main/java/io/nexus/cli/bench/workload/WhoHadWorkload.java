@@ -3,10 +3,10 @@ package io.nexus.cli.bench.workload;
 import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.cli.bench.fleet.Fleet;
+import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
-import io.nexus.cli.bench.load.Steps;
 import io.nexus.cli.bench.report.BenchReport;
-import io.nexus.cli.bench.verify.PoolBook;
+import io.nexus.cli.bench.verify.PoolLedger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -17,26 +17,26 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class WhoHadWorkload implements Workload {
     /** The number of history entries per address, including the current allocation. */
-    private static final int INTERVALS = 10;
+    private static final int ENTRIES_PER_ADDRESS = 10;
 
     private static final long TTL_SECONDS = 604_800;
 
     /** The period from the first subscriber's first move to its last, by the clock of the segment's log. */
     private record Span(long fromMillis, long toMillis) {
-        long any() {
+        long randomTime() {
             return ThreadLocalRandom.current().nextLong(fromMillis, Math.max(fromMillis + 1, toMillis));
         }
     }
 
     @Override
-    public void run(Session session) throws InterruptedException {
-        int subscribers = session.plan().subscribers();
-        CheckedCalls calls = session.createPools(subscribers, subscribers);
+    public void run(WorkloadContext context) throws InterruptedException {
+        int subscribers = context.plan().subscribers();
+        CheckedCalls calls = context.createPools(subscribers, subscribers);
         int pools = calls.pools();
-        session.populate(calls, subscribers, TTL_SECONDS);
-        for (int i = 1; i < INTERVALS; i++) {
+        context.populate(calls, subscribers, TTL_SECONDS);
+        for (int i = 1; i < ENTRIES_PER_ADDRESS; i++) {
             String gateway = "bng-" + i;
-            session.prepare(
+            context.prepare(
                     "move all to " + gateway,
                     (long) subscribers * pools,
                     (number, ticket) -> calls.renew(
@@ -44,38 +44,39 @@ final class WhoHadWorkload implements Workload {
         }
         List<Span> spans = new ArrayList<>();
         for (int pool = 0; pool < pools; pool++) {
-            spans.add(span(session, calls.book(pool)));
+            spans.add(span(context, calls.ledger(pool)));
         }
-        session.report()
-                .add(new BenchReport.Figure("intervals of history", (double) subscribers * pools * INTERVALS, ""));
-        Job atATime = Steps.of("whohad, at a time", ticket -> {
+        context.report()
+                .add(new BenchReport.Figure(
+                        "intervals of history", (double) subscribers * pools * ENTRIES_PER_ADDRESS, ""));
+        Job pointInTime = FunctionJob.of("whohad, at a time", ticket -> {
             int pool = any(pools);
-            long at = spans.get(pool).any();
+            long at = spans.get(pool).randomTime();
             calls.whoHad(pool, any(subscribers), at, at + 1, 1, ticket, 0);
         });
-        Job ever = Steps.of(
+        Job allTime = FunctionJob.of(
                 "whohad, ever",
-                ticket -> calls.whoHad(any(pools), any(subscribers), 0, Long.MAX_VALUE, INTERVALS, ticket, 0));
-        session.warmUp(atATime);
-        session.measure("at a time", atATime);
-        session.measure("ever", ever);
+                ticket ->
+                        calls.whoHad(any(pools), any(subscribers), 0, Long.MAX_VALUE, ENTRIES_PER_ADDRESS, ticket, 0));
+        context.warmUp(pointInTime);
+        context.measure("at a time", pointInTime);
+        context.measure("ever", allTime);
     }
 
     /**
      * Returns a period in which every subscriber held its address: all had one before the first move, and none released
      * it.
      */
-    private static Span span(Session session, PoolBook book) {
+    private static Span span(WorkloadContext context, PoolLedger ledger) {
         WhoHadRequest first = WhoHadRequest.newBuilder()
-                .setIp(book.address(0))
-                .setSpace(book.space())
+                .setIp(ledger.address(0))
+                .setSpace(ledger.space())
                 .setToMs(Long.MAX_VALUE)
                 .build();
-        List<Tenure> tenures = Fleet.answered(
-                        () -> session.fleet().admin().whoHad(first).join())
-                .getTenuresList();
+        List<Tenure> entries =
+                Fleet.await(() -> context.fleet().admin().whoHad(first).join()).getTenuresList();
         return new Span(
-                tenures.get(0).getToMs(), tenures.get(tenures.size() - 1).getFromMs());
+                entries.get(0).getToMs(), entries.get(entries.size() - 1).getFromMs());
     }
 
     private static int any(int bound) {

@@ -18,18 +18,18 @@ public enum Workloads {
     SYNC(SyncWorkload::new, 0, "time until an acknowledged write is visible on every node"),
     CATCHUP(CatchUpWorkload::new, 20_000, "time until a restarted node has caught up");
 
-    private final Supplier<Workload> make;
+    private final Supplier<Workload> factory;
     private final int subscribers;
     private final String description;
 
-    Workloads(Supplier<Workload> make, int subscribers, String description) {
-        this.make = make;
+    Workloads(Supplier<Workload> factory, int subscribers, String description) {
+        this.factory = factory;
         this.subscribers = subscribers;
         this.description = description;
     }
 
-    public Workload make() {
-        return make.get();
+    public Workload create() {
+        return factory.get();
     }
 
     /** Returns the default number of subscribers to prepare in each pool, or 0 if the workload needs none. */

@@ -1,15 +1,15 @@
 package io.nexus.cli.command.bench;
 
+import io.nexus.cli.bench.BenchCluster;
 import io.nexus.cli.bench.BenchRun;
-import io.nexus.cli.bench.OwnCluster;
 import io.nexus.cli.bench.ProgressLine;
 import io.nexus.cli.bench.fleet.CallMode;
-import io.nexus.cli.bench.load.Pace;
+import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.report.BenchReport;
 import io.nexus.cli.bench.report.ReportHtml;
 import io.nexus.cli.bench.report.ReportJson;
 import io.nexus.cli.bench.report.ReportText;
-import io.nexus.cli.bench.workload.Plan;
+import io.nexus.cli.bench.workload.WorkloadPlan;
 import io.nexus.cli.bench.workload.Workloads;
 import io.nexus.cli.command.cluster.DemoCommand;
 import io.nexus.cli.command.option.ServerOptions;
@@ -43,8 +43,8 @@ import picocli.CommandLine.Parameters;
             "  nexus bench lookup --rate 5000 --duration 30 --html lookup.html"
         })
 public final class BenchCommand implements Callable<Integer> {
-    private static final long COUNT = 1_000_000;
-    private static final long COUNT_AT_LEVEL = 4_000;
+    private static final long DEFAULT_COUNT = 1_000_000;
+    private static final long NEARLY_FULL_COUNT = 4_000;
 
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -65,7 +65,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--calls",
             paramLabel = "unary|streamed",
             description = "Send one gRPC call per request, or batch requests on streams. Default: ${DEFAULT-VALUE}")
-    CallMode carriage = CallMode.unary;
+    CallMode callMode = CallMode.unary;
 
     @Option(
             names = "--in-flight",
@@ -161,18 +161,18 @@ public final class BenchCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE, "Name one of these workloads: " + List.of(Workloads.values()) + ".");
         }
-        Plan plan = plan(workload);
+        WorkloadPlan plan = plan(workload);
         ProgressLine progress = new ProgressLine(server.err(), Colors.detect().on());
         BenchReport report = measure(workload, plan, progress);
         progress.clear();
         show(report);
-        boolean answered =
+        boolean everyPhaseSucceeded =
                 report.phases().stream().allMatch(phase -> phase.result().succeeded() > 0);
-        boolean kept = report.verdict().violations() == 0;
-        return (answered && kept ? ExitCode.OK : ExitCode.FAILED).code();
+        boolean verified = report.verification().violations() == 0;
+        return (everyPhaseSucceeded && verified ? ExitCode.OK : ExitCode.FAILED).code();
     }
 
-    public Plan plan(Workloads chosen) {
+    public WorkloadPlan plan(Workloads chosen) {
         require(durationSeconds >= 0 && durationSeconds <= 86_400, "--duration must be between 0 and 86400 seconds.");
         require(warmupSeconds >= 0 && warmupSeconds <= 3_600, "--warmup must be between 0 and 3600 seconds.");
         require(count >= 0 && count <= 10_000_000, "--count must be between 0 and 10000000.");
@@ -184,12 +184,13 @@ public final class BenchCommand implements Callable<Integer> {
         require(cluster >= 0 && cluster <= 9, "--cluster must be between 1 and 9.");
         require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
         require(segments == 0 || cluster > 0, "--segments requires --cluster.");
-        Pace pace = rate > 0 ? new Pace.Open(rate, Math.max(1_024, inFlight)) : new Pace.Closed(inFlight);
-        long calls = count > 0 ? count : chosen == Workloads.NEARLY_FULL ? COUNT_AT_LEVEL : COUNT;
-        return new Plan(
+        LoadModel loadModel =
+                rate > 0 ? new LoadModel.Open(rate, Math.max(1_024, inFlight)) : new LoadModel.Closed(inFlight);
+        long calls = count > 0 ? count : chosen == Workloads.NEARLY_FULL ? NEARLY_FULL_COUNT : DEFAULT_COUNT;
+        return new WorkloadPlan(
                 target,
-                carriage,
-                pace,
+                callMode,
+                loadModel,
                 durationSeconds > 0 ? millis(durationSeconds) : chosen.duration(),
                 millis(warmupSeconds),
                 calls,
@@ -199,14 +200,15 @@ public final class BenchCommand implements Callable<Integer> {
                 node);
     }
 
-    private BenchReport measure(Workloads chosen, Plan plan, ProgressLine progress) throws InterruptedException {
+    private BenchReport measure(Workloads chosen, WorkloadPlan plan, ProgressLine progress)
+            throws InterruptedException {
         if (cluster == 0) {
             return new BenchRun(chosen, plan, server.servers, connections, keep, true).run(progress, null);
         }
         progress.step("start " + cluster + " nodes");
-        try (OwnCluster own =
-                OwnCluster.start(cluster, dir, basePort, DemoCommand.launcher(), keep, OwnCluster.segments(segments))) {
-            return new BenchRun(chosen, plan, own.servers(), connections, keep, false).run(progress, own);
+        try (BenchCluster started = BenchCluster.start(
+                cluster, dir, basePort, DemoCommand.launcher(), keep, BenchCluster.segmentsEnvironment(segments))) {
+            return new BenchRun(chosen, plan, started.servers(), connections, keep, false).run(progress, started);
         }
     }
 
@@ -226,9 +228,9 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new CommandException(ExitCode.USAGE, otherwise);
+    static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new CommandException(ExitCode.USAGE, message);
         }
     }
 

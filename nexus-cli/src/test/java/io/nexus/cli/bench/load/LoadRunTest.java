@@ -43,8 +43,8 @@ class LoadRunTest {
         };
     }
 
-    private static LoadResult run(Job job, Pace pace, double seconds, long count) throws InterruptedException {
-        Bounds bounds = new Bounds(Duration.ofMillis((long) (seconds * 1_000)), count, Duration.ofMillis(300));
+    private static LoadResult run(Job job, LoadModel pace, double seconds, long count) throws InterruptedException {
+        RunLimits bounds = new RunLimits(Duration.ofMillis((long) (seconds * 1_000)), count, Duration.ofMillis(300));
         return new LoadRun(job, pace, bounds, (tick, done, failed) -> {}).run();
     }
 
@@ -56,7 +56,7 @@ class LoadRunTest {
                     numbers.add(ticket.number());
                     ticket.succeeded((int) (ticket.number() % 2));
                 }),
-                new Pace.Closed(3),
+                new LoadModel.Closed(3),
                 60,
                 100_001);
         assertThat(result.succeeded()).isEqualTo(100_001);
@@ -83,7 +83,7 @@ class LoadRunTest {
                         ticket.succeeded(0);
                     });
                 }),
-                new Pace.Closed(5),
+                new LoadModel.Closed(5),
                 60,
                 2_000);
         assertThat(result.succeeded()).isEqualTo(2_000);
@@ -102,7 +102,7 @@ class LoadRunTest {
                         ticket.succeeded(0);
                     }
                 }),
-                new Pace.Closed(2),
+                new LoadModel.Closed(2),
                 0.7,
                 100);
         assertThat(result.succeeded()).isEqualTo(89);
@@ -131,7 +131,7 @@ class LoadRunTest {
                     long wait = Math.max(0, pausedUntil.get() - now);
                     server.schedule(() -> ticket.succeeded(0), wait, TimeUnit.NANOSECONDS);
                 }),
-                new Pace.Open(rate, 1), // one connection that blocks: the next call cannot even start
+                new LoadModel.Open(rate, 1), // one connection that blocks: the next call cannot even start
                 60,
                 1_000);
         LoadResult.Kind all = result.all();
@@ -146,7 +146,7 @@ class LoadRunTest {
     void open_saysHowManyWereDueAndNeverStarted() throws InterruptedException {
         LoadResult result = run(
                 job(ticket -> server.schedule(() -> ticket.succeeded(0), 100, TimeUnit.MILLISECONDS)),
-                new Pace.Open(1_000, 2),
+                new LoadModel.Open(1_000, 2),
                 0.5,
                 10_000);
         assertThat(result.succeeded()).isBetween(1L, 14L);
@@ -155,8 +155,8 @@ class LoadRunTest {
 
     @Test
     void timeline_addsUpToTheTotal_butForALastMoment() throws InterruptedException {
-        LoadResult result =
-                run(job(ticket -> server.execute(() -> ticket.succeeded(0))), new Pace.Closed(4), 2.3, Long.MAX_VALUE);
+        LoadResult result = run(
+                job(ticket -> server.execute(() -> ticket.succeeded(0))), new LoadModel.Closed(4), 2.3, Long.MAX_VALUE);
         double sum = 0;
         double before = 0;
         for (LoadResult.Tick tick : result.timeline()) {

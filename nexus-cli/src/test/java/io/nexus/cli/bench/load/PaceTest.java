@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PaceTest {
     @Test
     void open_startsAtEvenDistances() {
-        Pace.Open pace = new Pace.Open(200, 1);
+        LoadModel.Open pace = new LoadModel.Open(200, 1);
         assertThat(pace.startNanos(0)).isZero();
         assertThat(pace.startNanos(1)).isEqualTo(5_000_000);
         assertThat(pace.startNanos(200)).isEqualTo(1_000_000_000);
@@ -19,7 +19,7 @@ class PaceTest {
     @ParameterizedTest
     @ValueSource(doubles = {0.3, 1, 3, 7, 333.33, 12_345, 999_999})
     void open_doesNotDriftAndCountsWhatIsDue(double perSecond) {
-        Pace.Open pace = new Pace.Open(perSecond, 1);
+        LoadModel.Open pace = new LoadModel.Open(perSecond, 1);
         long hour = (long) (3_600 * perSecond);
         assertThat(pace.startNanos(hour) / 1e9).isCloseTo(hour / perSecond, org.assertj.core.data.Offset.offset(1e-6));
         for (long number : new long[] {0, 1, 2, 10, 1_000, hour}) {
@@ -33,8 +33,8 @@ class PaceTest {
 
     @Test
     void pace_refusesWhatIsNone() {
-        assertThatIllegalArgumentException().isThrownBy(() -> new Pace.Open(0, 1));
-        assertThatIllegalArgumentException().isThrownBy(() -> new Pace.Open(Double.NaN, 1));
-        assertThatIllegalArgumentException().isThrownBy(() -> new Pace.Closed(0));
+        assertThatIllegalArgumentException().isThrownBy(() -> new LoadModel.Open(0, 1));
+        assertThatIllegalArgumentException().isThrownBy(() -> new LoadModel.Open(Double.NaN, 1));
+        assertThatIllegalArgumentException().isThrownBy(() -> new LoadModel.Closed(0));
     }
 }

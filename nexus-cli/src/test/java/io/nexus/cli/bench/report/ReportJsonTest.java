@@ -42,7 +42,7 @@ class ReportJsonTest {
         if (tree instanceof Map<?, ?> fields) {
             fields.forEach((name, value) -> {
                 String field = path.isEmpty() ? name.toString() : path + "." + name;
-                if (value instanceof Map<?, ?> && !ReportJson.open().contains(name.toString())) {
+                if (value instanceof Map<?, ?> && !ReportJson.mapFields().contains(name.toString())) {
                     collect(value, field, into);
                 } else if (value instanceof List<?> list && !list.isEmpty() && list.get(0) instanceof Map<?, ?>) {
                     collect(list.get(0), field + "[]", into);
@@ -84,10 +84,10 @@ class ReportJsonTest {
 
     @Test
     void chart_roundsItsAxisUp() {
-        assertThat(SvgChart.nice(1)).isEqualTo(1);
-        assertThat(SvgChart.nice(1.01)).isEqualTo(2);
-        assertThat(SvgChart.nice(73)).isEqualTo(80);
-        assertThat(SvgChart.nice(0.0021)).isCloseTo(0.004, org.assertj.core.data.Offset.offset(1e-9));
-        assertThat(SvgChart.nice(95_000)).isEqualTo(100_000);
+        assertThat(SvgChart.roundUpForAxis(1)).isEqualTo(1);
+        assertThat(SvgChart.roundUpForAxis(1.01)).isEqualTo(2);
+        assertThat(SvgChart.roundUpForAxis(73)).isEqualTo(80);
+        assertThat(SvgChart.roundUpForAxis(0.0021)).isCloseTo(0.004, org.assertj.core.data.Offset.offset(1e-9));
+        assertThat(SvgChart.roundUpForAxis(95_000)).isEqualTo(100_000);
     }
 }

@@ -1,12 +1,12 @@
 package io.nexus.cli.bench.report;
 
-import io.nexus.cli.bench.load.Bounds;
 import io.nexus.cli.bench.load.Job;
+import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.LoadRun;
-import io.nexus.cli.bench.load.MachineTime;
-import io.nexus.cli.bench.load.Pace;
-import io.nexus.cli.bench.verify.Verdict;
+import io.nexus.cli.bench.load.MachineCpuTime;
+import io.nexus.cli.bench.load.RunLimits;
+import io.nexus.cli.bench.verify.Verification;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,8 +17,8 @@ final class SampleReport {
     private SampleReport() {}
 
     static BenchReport full() {
-        Verdict verdict = new Verdict();
-        verdict.answer();
+        Verification verdict = new Verification();
+        verdict.countResponse();
         verdict.violation("10.0.0.1 was given twice");
         BenchReport report = new BenchReport(
                 "allocate",
@@ -27,7 +27,7 @@ final class SampleReport {
                 List.of("n1", "n2"),
                 verdict);
         report.add(new BenchReport.Phase(
-                "allocate", result(), Map.of("n1", 1.5, "client", 0.5), new MachineTime.Share(80, 0.25)));
+                "allocate", result(), Map.of("n1", 1.5, "client", 0.5), new MachineCpuTime.Utilization(80, 0.25)));
         report.add(new BenchReport.Visibility("n2", "member", 10, 0, 1.5, 2.5, 3.5, 0.5));
         report.add(new BenchReport.Figure("all back", 1.25, "s"));
         report.note("a note");
@@ -50,9 +50,9 @@ final class SampleReport {
                 }
             }
         };
-        Bounds bounds = new Bounds(Duration.ofMinutes(1), 25, Duration.ofSeconds(1));
+        RunLimits bounds = new RunLimits(Duration.ofMinutes(1), 25, Duration.ofSeconds(1));
         try {
-            return new LoadRun(job, new Pace.Closed(1), bounds, (tick, done, failed) -> {}).run();
+            return new LoadRun(job, new LoadModel.Closed(1), bounds, (tick, done, failed) -> {}).run();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

@@ -14,13 +14,13 @@ import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.fleet.UnaryCalls;
-import io.nexus.cli.bench.load.Bounds;
+import io.nexus.cli.bench.load.FunctionJob;
+import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.LoadRun;
-import io.nexus.cli.bench.load.Pace;
-import io.nexus.cli.bench.load.Steps;
-import io.nexus.cli.bench.verify.PoolBook;
-import io.nexus.cli.bench.verify.Verdict;
+import io.nexus.cli.bench.load.RunLimits;
+import io.nexus.cli.bench.verify.PoolLedger;
+import io.nexus.cli.bench.verify.Verification;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,8 +36,8 @@ class DoctoredAnswersTest {
     private static final int SUBSCRIBERS = 200;
     private static final int DOUBLED = 77;
 
-    private final Verdict verdict = new Verdict();
-    private final PoolBook book = new PoolBook("p", "space", 10L << 24, 256, "s", SUBSCRIBERS, verdict);
+    private final Verification verdict = new Verification();
+    private final PoolLedger book = new PoolLedger("p", "space", 10L << 24, 256, "s", SUBSCRIBERS, verdict);
     private final Doctored doctored = new Doctored();
     private Server server;
     private ManagedChannel channel;
@@ -90,14 +90,15 @@ class DoctoredAnswersTest {
     }
 
     private LoadResult allocateForAll() throws InterruptedException {
-        Bounds bounds = new Bounds(Duration.ofMinutes(1), SUBSCRIBERS, Duration.ofSeconds(20));
-        return new LoadRun(new Newcomers(calls, 0), new Pace.Closed(16), bounds, (tick, done, failed) -> {}).run();
+        RunLimits bounds = new RunLimits(Duration.ofMinutes(1), SUBSCRIBERS, Duration.ofSeconds(20));
+        return new LoadRun(new NewSubscriberJob(calls, 0), new LoadModel.Closed(16), bounds, (tick, done, failed) -> {})
+                .run();
     }
 
     @Test
     void rightAnswers_areNoViolations() throws InterruptedException {
         assertThat(allocateForAll().succeeded()).isEqualTo(SUBSCRIBERS);
-        assertThat(verdict.answers()).isEqualTo(SUBSCRIBERS);
+        assertThat(verdict.responses()).isEqualTo(SUBSCRIBERS);
         assertThat(verdict.violations()).isZero();
     }
 
@@ -106,16 +107,16 @@ class DoctoredAnswersTest {
         doctored.doubling = true;
         allocateForAll();
         assertThat(verdict.violations()).isEqualTo(1);
-        assertThat(verdict.first()).singleElement().asString().contains("10.0.0.76", "was allocated to both");
+        assertThat(verdict.firstViolations()).singleElement().asString().contains("10.0.0.76", "was allocated to both");
     }
 
     @Test
     void aHolderWhoIsNotFound_isNoticed() throws InterruptedException {
         allocateForAll();
-        Bounds bounds = new Bounds(Duration.ofMinutes(1), 3, Duration.ofSeconds(20));
+        RunLimits bounds = new RunLimits(Duration.ofMinutes(1), 3, Duration.ofSeconds(20));
         new LoadRun(
-                        Steps.of("lookup", ticket -> calls.lookup(0, (int) ticket.number(), ticket, 0)),
-                        new Pace.Closed(1),
+                        FunctionJob.of("lookup", ticket -> calls.lookup(0, (int) ticket.number(), ticket, 0)),
+                        new LoadModel.Closed(1),
                         bounds,
                         (tick, done, failed) -> {})
                 .run();

@@ -4,7 +4,7 @@ import io.nexus.cli.bench.load.Job.Ticket;
 import java.util.function.Consumer;
 
 /** A ticket that reports to a callback whether the call succeeded, and then completes the wrapped ticket. */
-public record NotedTicket(Ticket ticket, Consumer<Boolean> succeeded) implements Ticket {
+public record ObservedTicket(Ticket ticket, Consumer<Boolean> succeeded) implements Ticket {
     @Override
     public long number() {
         return ticket.number();

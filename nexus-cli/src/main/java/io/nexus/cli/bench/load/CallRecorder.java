@@ -14,10 +14,10 @@ import org.HdrHistogram.Recorder;
  * Records the latencies and failures of a run. Any thread may call {@link #done(int, long)} and
  * {@link #failed(int, String)}; only the run's thread calls the other methods.
  */
-final class Recording {
+final class CallRecorder {
     static final long MICROS_MAX = TimeUnit.MINUTES.toMicros(2);
-    private static final int DIGITS = 3;
-    private static final double SHORTEST_SECONDS = 0.2;
+    private static final int SIGNIFICANT_DIGITS = 3;
+    private static final double MIN_INTERVAL_SECONDS = 0.2;
 
     private final List<Kind> kinds = new ArrayList<>();
     private final Map<String, LongAdder> failures = new ConcurrentHashMap<>();
@@ -29,8 +29,8 @@ final class Recording {
 
     private static final class Kind {
         final String name;
-        final Recorder recorder = new Recorder(MICROS_MAX, DIGITS);
-        final Histogram total = new Histogram(MICROS_MAX, DIGITS);
+        final Recorder recorder = new Recorder(MICROS_MAX, SIGNIFICANT_DIGITS);
+        final Histogram total = new Histogram(MICROS_MAX, SIGNIFICANT_DIGITS);
         final LongAdder failed = new LongAdder();
 
         Kind(String name) {
@@ -38,7 +38,7 @@ final class Recording {
         }
     }
 
-    Recording(List<String> names) {
+    CallRecorder(List<String> names) {
         names.forEach(name -> kinds.add(new Kind(name)));
     }
 
@@ -54,7 +54,7 @@ final class Recording {
 
     /** Closes the current interval of the timeline and returns it. */
     LoadResult.Tick tick(double seconds) {
-        Histogram interval = new Histogram(MICROS_MAX, DIGITS);
+        Histogram interval = new Histogram(MICROS_MAX, SIGNIFICANT_DIGITS);
         for (Kind kind : kinds) {
             Histogram part = kind.recorder.getIntervalHistogram();
             kind.total.add(part);
@@ -72,7 +72,7 @@ final class Recording {
         doneBefore = done;
         failedBefore = failures;
         secondsBefore = seconds;
-        if (length >= SHORTEST_SECONDS || ticks.isEmpty()) { // A shorter interval has no meaningful rate.
+        if (length >= MIN_INTERVAL_SECONDS || ticks.isEmpty()) { // A shorter interval has no meaningful rate.
             ticks.add(tick);
         }
         return tick;
@@ -86,13 +86,13 @@ final class Recording {
         return failed.sum();
     }
 
-    LoadResult result(Pace pace, double seconds, long notStarted) {
+    LoadResult result(LoadModel loadModel, double seconds, long notStarted) {
         List<LoadResult.Kind> parts = new ArrayList<>();
         for (Kind kind : kinds) {
             parts.add(new LoadResult.Kind(kind.name, kind.total, kind.failed.sum()));
         }
         Map<String, Long> reasons = new TreeMap<>();
         failures.forEach((reason, count) -> reasons.put(reason, count.sum()));
-        return new LoadResult(pace, seconds, parts, reasons, notStarted, List.copyOf(ticks));
+        return new LoadResult(loadModel, seconds, parts, reasons, notStarted, List.copyOf(ticks));
     }
 }

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A job that starts each call by invoking a function. */
-public record Steps(List<String> kinds, Consumer<Job.Ticket> call) implements Job {
-    public static Steps of(String kind, Consumer<Job.Ticket> call) {
-        return new Steps(List.of(kind), call);
+public record FunctionJob(List<String> kinds, Consumer<Job.Ticket> call) implements Job {
+    public static FunctionJob of(String kind, Consumer<Job.Ticket> call) {
+        return new FunctionJob(List.of(kind), call);
     }
 
     @Override

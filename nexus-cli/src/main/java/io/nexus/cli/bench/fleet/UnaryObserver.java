@@ -5,19 +5,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the single response of a unary call, or its failure, to a callback. */
-public final class OneAnswer<R> implements StreamObserver<R> {
-    private final Consumer<R> onAnswer;
+public final class UnaryObserver<R> implements StreamObserver<R> {
+    private final Consumer<R> onResponse;
     private final Consumer<Throwable> onFailure;
-    private @Nullable R answer;
+    private @Nullable R response;
 
-    public OneAnswer(Consumer<R> onAnswer, Consumer<Throwable> onFailure) {
-        this.onAnswer = onAnswer;
+    public UnaryObserver(Consumer<R> onResponse, Consumer<Throwable> onFailure) {
+        this.onResponse = onResponse;
         this.onFailure = onFailure;
     }
 
     @Override
     public void onNext(R next) {
-        answer = next;
+        response = next;
     }
 
     @Override
@@ -27,11 +27,11 @@ public final class OneAnswer<R> implements StreamObserver<R> {
 
     @Override
     public void onCompleted() {
-        R given = answer;
-        if (given == null) {
+        R received = response;
+        if (received == null) {
             onFailure.accept(new IllegalStateException("The call completed without a response"));
         } else {
-            onAnswer.accept(given);
+            onResponse.accept(received);
         }
     }
 }

@@ -9,26 +9,26 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Counts the responses that were verified and the violations found, and keeps the first violations' texts. Thread-safe.
  */
-public final class Verdict {
-    private static final int KEPT_MAX = 20;
+public final class Verification {
+    private static final int DESCRIPTIONS_MAX = 20;
 
-    private final LongAdder answers = new LongAdder();
+    private final LongAdder responses = new LongAdder();
     private final LongAdder violations = new LongAdder();
-    private final Queue<String> kept = new ConcurrentLinkedQueue<>();
+    private final Queue<String> firstViolations = new ConcurrentLinkedQueue<>();
 
-    public void answer() {
-        answers.increment();
+    public void countResponse() {
+        responses.increment();
     }
 
     public void violation(String text) {
         violations.increment();
-        if (violations.sum() <= KEPT_MAX) {
-            kept.add(text);
+        if (violations.sum() <= DESCRIPTIONS_MAX) {
+            firstViolations.add(text);
         }
     }
 
-    public long answers() {
-        return answers.sum();
+    public long responses() {
+        return responses.sum();
     }
 
     public long violations() {
@@ -36,12 +36,13 @@ public final class Verdict {
     }
 
     /** Returns the descriptions of the first violations. */
-    public List<String> first() {
-        return new ArrayList<>(kept);
+    public List<String> firstViolations() {
+        return new ArrayList<>(firstViolations);
     }
 
     @Override
     public String toString() {
-        return String.format(java.util.Locale.ROOT, "verified %,d responses, %,d violations", answers(), violations());
+        return String.format(
+                java.util.Locale.ROOT, "verified %,d responses, %,d violations", responses(), violations());
     }
 }

@@ -14,13 +14,13 @@ import java.util.List;
  * @param stolen the time for which the hypervisor did not run this virtual machine
  * @param all the total, including idle time
  */
-public record MachineTime(long busy, long stolen, long all) {
+public record MachineCpuTime(long busy, long stolen, long all) {
     private static final Path COUNTERS = Path.of("/proc/stat");
-    private static final MachineTime UNKNOWN = new MachineTime(0, 0, 0);
+    private static final MachineCpuTime UNKNOWN = new MachineCpuTime(0, 0, 0);
     // The "cpu" line's columns, see proc(5): user nice system idle iowait irq softirq steal. Guest time is part of
     // user.
     private static final int IDLE = 3;
-    private static final int WAITING = 4;
+    private static final int IOWAIT = 4;
     private static final int STEAL = 7;
 
     /**
@@ -29,18 +29,18 @@ public record MachineTime(long busy, long stolen, long all) {
      * @param busyPercent the busy share of all cores, 0 to 100
      * @param stolenPercent the stolen share of all cores, 0 to 100, which is not part of the busy share
      */
-    public record Share(double busyPercent, double stolenPercent) {}
+    public record Utilization(double busyPercent, double stolenPercent) {}
 
     /** Reads the current counters. They are all zero on a system without Linux's {@code /proc/stat}. */
-    public static MachineTime read() {
+    public static MachineCpuTime read() {
         try {
             return parse(Files.readAllLines(COUNTERS));
-        } catch (IOException elsewhere) {
+        } catch (IOException notLinux) {
             return UNKNOWN;
         }
     }
 
-    static MachineTime parse(List<String> lines) {
+    static MachineCpuTime parse(List<String> lines) {
         long[] ticks = lines.stream()
                 .filter(line -> line.startsWith("cpu "))
                 .findFirst()
@@ -53,14 +53,14 @@ public record MachineTime(long busy, long stolen, long all) {
             return UNKNOWN;
         }
         long all = Arrays.stream(ticks).sum();
-        return new MachineTime(all - ticks[IDLE] - ticks[WAITING] - ticks[STEAL], ticks[STEAL], all);
+        return new MachineCpuTime(all - ticks[IDLE] - ticks[IOWAIT] - ticks[STEAL], ticks[STEAL], all);
     }
 
     /** Returns the utilization between an earlier reading and this one. */
-    public Share since(MachineTime then) {
-        long passed = all - then.all;
-        return passed <= 0
-                ? new Share(0, 0)
-                : new Share(100.0 * (busy - then.busy) / passed, 100.0 * (stolen - then.stolen) / passed);
+    public Utilization since(MachineCpuTime earlier) {
+        long elapsed = all - earlier.all;
+        return elapsed <= 0
+                ? new Utilization(0, 0)
+                : new Utilization(100.0 * (busy - earlier.busy) / elapsed, 100.0 * (stolen - earlier.stolen) / elapsed);
     }
 }

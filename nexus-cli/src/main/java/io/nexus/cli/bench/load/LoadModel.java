@@ -1,12 +1,12 @@
 package io.nexus.cli.bench.load;
 
 /** The load model, closed loop or open loop, which determines when the next call starts. */
-public sealed interface Pace {
+public sealed interface LoadModel {
     /** Returns the maximum number of calls in flight. */
     int inFlight();
 
     /** A closed loop: a call starts when another completes, so the server's speed sets the rate. */
-    record Closed(int inFlight) implements Pace {
+    record Closed(int inFlight) implements LoadModel {
         public Closed {
             requirePositive(inFlight);
         }
@@ -20,7 +20,7 @@ public sealed interface Pace {
      * @param perSecond the rate, which must be positive
      * @param inFlight the maximum number of calls in flight; further calls wait, and the wait counts as latency
      */
-    record Open(double perSecond, int inFlight) implements Pace {
+    record Open(double perSecond, int inFlight) implements LoadModel {
         public Open {
             requirePositive(inFlight);
             if (!(perSecond > 0)) {

@@ -9,10 +9,10 @@ import java.time.Duration;
  * @param count the maximum number of calls
  * @param drain the maximum time to wait for the calls in flight after that
  */
-public record Bounds(Duration time, long count, Duration drain) {
+public record RunLimits(Duration time, long count, Duration drain) {
     private static final Duration TIME_MAX = Duration.ofHours(24);
 
-    public Bounds {
+    public RunLimits {
         if (time.isNegative() || time.isZero() || time.compareTo(TIME_MAX) > 0 || count < 1) {
             throw new IllegalArgumentException(
                     "A run needs a positive duration of at most 24 hours and at least one call, but got " + time

@@ -1,7 +1,7 @@
 package io.nexus.cli.bench.workload;
 
 /** Kills and restarts the nodes of a cluster that the benchmark started. */
-public interface NodeSwitch {
+public interface NodeControl {
     /** Sends SIGKILL and waits until the process has exited. */
     void kill(String name);
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Allocates for a new subscriber with each call, round robin over the pools. */
-final class Newcomers implements Job {
+final class NewSubscriberJob implements Job {
     private final CheckedCalls calls;
     private final int first;
     private final AtomicLong next = new AtomicLong();
@@ -13,7 +13,7 @@ final class Newcomers implements Job {
     /**
      * @param first the first subscriber number to use in each pool; the ledgers need room for all runs of this job
      */
-    Newcomers(CheckedCalls calls, int first) {
+    NewSubscriberJob(CheckedCalls calls, int first) {
         this.calls = calls;
         this.first = first;
     }

@@ -1,6 +1,6 @@
 package io.nexus.cli.bench;
 
-import io.nexus.cli.bench.workload.NodeSwitch;
+import io.nexus.cli.bench.workload.NodeControl;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.nio.file.Path;
@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
  * A cluster of node processes on the loopback interface, started for one benchmark run. A shutdown hook kills the nodes
  * if this JVM exits first.
  */
-public final class OwnCluster implements NodeSwitch, AutoCloseable {
-    private static final Duration READY_MAX = Duration.ofMinutes(3);
+public final class BenchCluster implements NodeControl, AutoCloseable {
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
     private final LocalCluster cluster;
     private final NodesDirectory dir;
     private final boolean keep;
-    private final Thread atExit;
+    private final Thread shutdownHook;
 
-    private OwnCluster(LocalCluster cluster, NodesDirectory dir, boolean keep) {
+    private BenchCluster(LocalCluster cluster, NodesDirectory dir, boolean keep) {
         this.cluster = cluster;
         this.dir = dir;
         this.keep = keep;
-        this.atExit = new Thread(() -> cluster.nodes().forEach(NodeProcess::kill), "bench-end-nodes");
+        this.shutdownHook = new Thread(() -> cluster.nodes().forEach(NodeProcess::kill), "bench-end-nodes");
     }
 
     /**
@@ -34,7 +34,7 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
      * @param dir the data directory, or null for a temporary one
      * @param keep whether to keep the data when the cluster is closed
      */
-    public static OwnCluster start(int size, @Nullable Path dir, int basePort, Path launcher, boolean keep) {
+    public static BenchCluster start(int size, @Nullable Path dir, int basePort, Path launcher, boolean keep) {
         return start(size, dir, basePort, launcher, keep, Map.of());
     }
 
@@ -43,17 +43,17 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
      *
      * @param environment variables that the nodes get in addition to those of this process
      */
-    public static OwnCluster start(
+    public static BenchCluster start(
             int size, @Nullable Path dir, int basePort, Path launcher, boolean keep, Map<String, String> environment) {
         LocalCluster.requireFreePorts(size, basePort);
-        NodesDirectory place = NodesDirectory.take(dir, size);
-        LocalCluster cluster = new LocalCluster(size, place.path(), basePort, launcher, environment);
-        OwnCluster own = new OwnCluster(cluster, place, keep);
-        Runtime.getRuntime().addShutdownHook(own.atExit);
+        NodesDirectory dataDir = NodesDirectory.prepare(dir, size);
+        LocalCluster cluster = new LocalCluster(size, dataDir.path(), basePort, launcher, environment);
+        BenchCluster started = new BenchCluster(cluster, dataDir, keep);
+        Runtime.getRuntime().addShutdownHook(started.shutdownHook);
         try {
             cluster.start();
-            cluster.awaitReady(READY_MAX, text -> {});
-            return own;
+            cluster.awaitReady(READY_TIMEOUT, text -> {});
+            return started;
         } catch (RuntimeException e) {
             cluster.nodes().forEach(NodeProcess::kill); // Keep the logs for diagnosis.
             throw e;
@@ -61,7 +61,7 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
     }
 
     /** Returns the environment variables that set the number of segments. A count of 0 keeps the nodes' default. */
-    public static Map<String, String> segments(int count) {
+    public static Map<String, String> segmentsEnvironment(int count) {
         return count == 0 ? Map.of() : Map.of("NEXUS_SEGMENTS", Integer.toString(count));
     }
 
@@ -91,9 +91,9 @@ public final class OwnCluster implements NodeSwitch, AutoCloseable {
     /** Stops the nodes. Their data is removed unless it is to be kept or a node did not stop cleanly. */
     @Override
     public void close() {
-        boolean orderly = cluster.stop();
-        Runtime.getRuntime().removeShutdownHook(atExit);
-        if (orderly && !keep) {
+        boolean stoppedCleanly = cluster.stop();
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        if (stoppedCleanly && !keep) {
             dir.remove();
         }
     }

@@ -6,39 +6,40 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** Drives an open loop: a dedicated thread starts each call at its scheduled time. */
-final class OpenStarter implements LoadRun.Starter {
+final class OpenLoopDriver implements LoadRun.Driver {
     private final LoadRun run;
-    private final Pace.Open pace;
+    private final LoadModel.Open loadModel;
     private final BlockingQueue<Integer> freeSlots;
-    private final Thread clock;
+    private final Thread scheduler;
     private final long due;
-    private final AtomicInteger holding = new AtomicInteger(1);
+    private final AtomicInteger references = new AtomicInteger(1);
     private volatile long started;
     private volatile boolean stopped;
 
-    OpenStarter(LoadRun run, Pace.Open pace) {
+    OpenLoopDriver(LoadRun run, LoadModel.Open loadModel) {
         this.run = run;
-        this.pace = pace;
-        this.freeSlots = new ArrayBlockingQueue<>(pace.inFlight());
-        for (int i = 0; i < pace.inFlight(); i++) {
+        this.loadModel = loadModel;
+        this.freeSlots = new ArrayBlockingQueue<>(loadModel.inFlight());
+        for (int i = 0; i < loadModel.inFlight(); i++) {
             freeSlots.add(i);
         }
-        this.due = Math.min(run.bounds().count(), pace.dueBy(run.bounds().time().toNanos() - 1));
-        this.clock = new Thread(this::startAll, "bench-clock");
-        clock.setDaemon(true);
+        this.due = Math.min(
+                run.limits().count(), loadModel.dueBy(run.limits().time().toNanos() - 1));
+        this.scheduler = new Thread(this::startAll, "bench-clock");
+        scheduler.setDaemon(true);
     }
 
     @Override
     public void begin() {
-        clock.start();
+        scheduler.start();
     }
 
     @Override
     public void stop() {
         stopped = true;
-        clock.interrupt();
+        scheduler.interrupt();
         try {
-            clock.join();
+            scheduler.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -57,7 +58,7 @@ final class OpenStarter implements LoadRun.Starter {
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the scheduler thread writes the field.
     private void startAll() {
         for (long number = 0; number < due && !stopped; number++) {
-            long intendedNanos = run.beginNanos() + pace.startNanos(number);
+            long intendedNanos = run.beginNanos() + loadModel.startNanos(number);
             for (long wait = intendedNanos - System.nanoTime();
                     wait > 0 && !stopped;
                     wait = intendedNanos - System.nanoTime()) {
@@ -66,30 +67,30 @@ final class OpenStarter implements LoadRun.Starter {
             try {
                 int slot = freeSlots.take();
                 started++;
-                holding.incrementAndGet();
-                run.job().start(new Scheduled(number, slot, intendedNanos));
+                references.incrementAndGet();
+                run.job().start(new ScheduledCall(number, slot, intendedNanos));
             } catch (InterruptedException e) {
                 break; // The run was stopped while all slots were busy.
             }
         }
-        leave();
+        dropReference();
     }
 
     /**
      * Drops one reference. The scheduler thread and each call in flight hold one, and dropping the last ends the run.
      */
-    private void leave() {
-        if (holding.decrementAndGet() == 0) {
-            run.ended();
+    private void dropReference() {
+        if (references.decrementAndGet() == 0) {
+            run.markDrained();
         }
     }
 
-    private final class Scheduled implements Job.Ticket {
+    private final class ScheduledCall implements Job.Ticket {
         private final long number;
         private final int slot;
         private final long intendedNanos;
 
-        Scheduled(long number, int slot, long intendedNanos) {
+        ScheduledCall(long number, int slot, long intendedNanos) {
             this.number = number;
             this.slot = slot;
             this.intendedNanos = intendedNanos;
@@ -107,16 +108,16 @@ final class OpenStarter implements LoadRun.Starter {
 
         @Override
         public void succeeded(int kind) {
-            run.answered(kind, intendedNanos, null);
+            run.callCompleted(kind, intendedNanos, null);
             freeSlots.add(slot);
-            leave();
+            dropReference();
         }
 
         @Override
         public void failed(int kind, String reason) {
-            run.answered(kind, intendedNanos, reason);
+            run.callCompleted(kind, intendedNanos, reason);
             freeSlots.add(slot);
-            leave();
+            dropReference();
         }
     }
 }

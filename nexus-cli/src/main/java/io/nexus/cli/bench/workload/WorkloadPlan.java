@@ -1,15 +1,15 @@
 package io.nexus.cli.bench.workload;
 
 import io.nexus.cli.bench.fleet.CallMode;
-import io.nexus.cli.bench.load.Bounds;
-import io.nexus.cli.bench.load.Pace;
+import io.nexus.cli.bench.load.LoadModel;
+import io.nexus.cli.bench.load.RunLimits;
 import java.time.Duration;
 
 /**
  * The user's settings for a workload, including its limits on time and calls.
  *
  * @param target any, owner, client, or a node's name or id
- * @param carriage the transport of the calls
+ * @param callMode the transport of the calls
  * @param duration the maximum length of each measured phase
  * @param warmup the length of the unreported run before the first phase, or zero for none
  * @param count the maximum number of calls in each measured phase
@@ -17,10 +17,10 @@ import java.time.Duration;
  * @param timeout the timeout of one call
  * @param node the node that the catchup workload stops, or empty to let it choose
  */
-public record Plan(
+public record WorkloadPlan(
         String target,
-        CallMode carriage,
-        Pace pace,
+        CallMode callMode,
+        LoadModel loadModel,
         Duration duration,
         Duration warmup,
         long count,
@@ -33,8 +33,8 @@ public record Plan(
         return timeout.plusSeconds(2);
     }
 
-    public Bounds bounds() {
-        return new Bounds(duration, count, drain());
+    public RunLimits limits() {
+        return new RunLimits(duration, count, drain());
     }
 
     /** Returns the maximum number of calls in the warm-up. */

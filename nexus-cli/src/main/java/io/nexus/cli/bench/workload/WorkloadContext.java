@@ -3,16 +3,16 @@ package io.nexus.cli.bench.workload;
 import io.nexus.cli.bench.fleet.BenchPools;
 import io.nexus.cli.bench.fleet.CpuClock;
 import io.nexus.cli.bench.fleet.Fleet;
-import io.nexus.cli.bench.load.Bounds;
+import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
+import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.load.LoadRun;
-import io.nexus.cli.bench.load.MachineTime;
-import io.nexus.cli.bench.load.NotedTicket;
-import io.nexus.cli.bench.load.Pace;
-import io.nexus.cli.bench.load.Steps;
+import io.nexus.cli.bench.load.MachineCpuTime;
+import io.nexus.cli.bench.load.ObservedTicket;
+import io.nexus.cli.bench.load.RunLimits;
 import io.nexus.cli.bench.report.BenchReport;
-import io.nexus.cli.bench.verify.PoolBook;
+import io.nexus.cli.bench.verify.PoolLedger;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import java.time.Duration;
@@ -28,35 +28,40 @@ import org.jspecify.annotations.Nullable;
  * The context of one workload run. It provides the steps that workloads share: creating and filling pools, warming up,
  * measuring and cleaning up. Not thread-safe.
  */
-public final class Session {
+public final class WorkloadContext {
     private static final int PREPARE_IN_FLIGHT = 128;
     /** A closed loop whose throughput grows by more than this factor during a phase was still warming up. */
-    private static final double RISE_MAX = 1.15;
+    private static final double THROUGHPUT_GROWTH_MAX = 1.15;
 
     /** Stolen CPU time above this percentage shows in the 99th percentile of the latency. */
-    private static final double STOLEN_MAX = 0.5;
+    private static final double STOLEN_PERCENT_MAX = 0.5;
 
-    private static final int ROUNDS = 6;
-    private static final Duration PREPARE_MAX = Duration.ofMinutes(30);
+    private static final int PREPARE_ATTEMPTS = 6;
+    private static final Duration PREPARE_TIMEOUT = Duration.ofMinutes(30);
 
     private final Fleet fleet;
-    private final Plan plan;
+    private final WorkloadPlan plan;
     private final BenchPools pools;
     private final BenchReport report;
-    private final Watching watching;
-    private final @Nullable NodeSwitch nodeSwitch;
+    private final ProgressListener progress;
+    private final @Nullable NodeControl nodeControl;
     private final CpuClock cpu;
 
     /**
-     * @param nodeSwitch stops and starts nodes, or null if the benchmark did not start the cluster
+     * @param nodeControl stops and starts nodes, or null if the benchmark did not start the cluster
      */
-    public Session(Fleet fleet, Plan plan, BenchReport report, Watching watching, @Nullable NodeSwitch nodeSwitch) {
+    public WorkloadContext(
+            Fleet fleet,
+            WorkloadPlan plan,
+            BenchReport report,
+            ProgressListener progress,
+            @Nullable NodeControl nodeControl) {
         this.fleet = fleet;
         this.plan = plan;
         this.report = report;
-        this.watching = watching;
-        this.nodeSwitch = nodeSwitch;
-        this.pools = new BenchPools(fleet, report.verdict());
+        this.progress = progress;
+        this.nodeControl = nodeControl;
+        this.pools = new BenchPools(fleet, report.verification());
         this.cpu = new CpuClock(fleet.nodes());
     }
 
@@ -64,7 +69,7 @@ public final class Session {
         return fleet;
     }
 
-    Plan plan() {
+    WorkloadPlan plan() {
         return plan;
     }
 
@@ -76,48 +81,48 @@ public final class Session {
         return report;
     }
 
-    Watching watching() {
-        return watching;
+    ProgressListener progress() {
+        return progress;
     }
 
-    Optional<NodeSwitch> nodeSwitch() {
-        return Optional.ofNullable(nodeSwitch);
+    Optional<NodeControl> nodeControl() {
+        return Optional.ofNullable(nodeControl);
     }
 
     /** Creates the plan's pools and returns calls to the plan's target. */
     CheckedCalls createPools(long addressesEach, long subscribersEach) {
-        watching.step("create " + plan.pools() + (plan.pools() == 1 ? " pool" : " pools"));
-        List<PoolBook> books = pools.create(plan.pools(), addressesEach, subscribersEach);
-        return new CheckedCalls(books, fleet.target(plan.target(), pools));
+        progress.step("create " + plan.pools() + (plan.pools() == 1 ? " pool" : " pools"));
+        List<PoolLedger> ledgers = pools.create(plan.pools(), addressesEach, subscribersEach);
+        return new CheckedCalls(ledgers, fleet.target(plan.target(), pools));
     }
 
     /* Running */
 
     /** Runs the job with the plan's load model and limits, and adds the result to the report. */
     LoadResult measure(String phase, Job job) throws InterruptedException {
-        return measure(phase, job, plan.pace(), plan.bounds());
+        return measure(phase, job, plan.loadModel(), plan.limits());
     }
 
-    LoadResult measure(String phase, Job job, Pace pace, Bounds bounds) throws InterruptedException {
-        watching.step(phase);
+    LoadResult measure(String phase, Job job, LoadModel loadModel, RunLimits limits) throws InterruptedException {
+        progress.step(phase);
         Map<String, Double> before = cpu.read();
-        MachineTime since = MachineTime.read();
-        LoadResult result = run(phase, job, pace, bounds);
-        MachineTime.Share machine = MachineTime.read().since(since);
+        MachineCpuTime machineBefore = MachineCpuTime.read();
+        LoadResult result = run(phase, job, loadModel, limits);
+        MachineCpuTime.Utilization machine = MachineCpuTime.read().since(machineBefore);
         report.add(new BenchReport.Phase(phase, result, CpuClock.between(before, cpu.read()), machine));
-        if (machine.stolenPercent() > STOLEN_MAX) {
+        if (machine.stolenPercent() > STOLEN_PERCENT_MAX) {
             report.note(String.format(
                     Locale.ROOT,
                     "%s: the hypervisor took %.1f %% of this machine's CPU time. The latencies include those pauses.",
                     phase,
                     machine.stolenPercent()));
         }
-        if (pace instanceof Pace.Closed && result.rise() > RISE_MAX) {
+        if (loadModel instanceof LoadModel.Closed && result.throughputGrowth() > THROUGHPUT_GROWTH_MAX) {
             report.note(String.format(
                     Locale.ROOT,
                     "%s: throughput rose by %.0f %% from the first third to the last. Use a longer --warmup.",
                     phase,
-                    100 * (result.rise() - 1)));
+                    100 * (result.throughputGrowth() - 1)));
         }
         return result;
     }
@@ -125,13 +130,14 @@ public final class Session {
     /** Runs the job for the plan's warm-up time and discards the result. */
     void warmUp(Job job) throws InterruptedException {
         if (!plan.warmup().isZero()) {
-            watching.step("warm up");
-            run("warm-up", job, plan.pace(), new Bounds(plan.warmup(), plan.warmupCount(), plan.drain()));
+            progress.step("warm up");
+            run("warm-up", job, plan.loadModel(), new RunLimits(plan.warmup(), plan.warmupCount(), plan.drain()));
         }
     }
 
-    private LoadResult run(String phase, Job job, Pace pace, Bounds bounds) throws InterruptedException {
-        return new LoadRun(job, pace, bounds, (tick, done, failed) -> watching.tick(phase, tick, done, failed)).run();
+    private LoadResult run(String phase, Job job, LoadModel loadModel, RunLimits limits) throws InterruptedException {
+        return new LoadRun(job, loadModel, limits, (tick, done, failed) -> progress.tick(phase, tick, done, failed))
+                .run();
     }
 
     /** Starts the call with the given number and completes its ticket. */
@@ -143,37 +149,37 @@ public final class Session {
      * Runs the task for every number below {@code count} and retries failed calls. Throws unless all succeed in the
      * end.
      */
-    void prepare(String what, long count, Task task) throws InterruptedException {
-        watching.step(what);
-        Queue<Long> again = new ConcurrentLinkedQueue<>();
-        LoadResult result = round(what, count, number -> number, task, again);
-        for (int round = 1; round < ROUNDS && !again.isEmpty(); round++) {
-            List<Long> pending = List.copyOf(again);
-            again.clear();
-            result = round(what, pending.size(), number -> pending.get((int) number), task, again);
+    void prepare(String label, long count, Task task) throws InterruptedException {
+        progress.step(label);
+        Queue<Long> toRetry = new ConcurrentLinkedQueue<>();
+        LoadResult result = runAttempt(label, count, number -> number, task, toRetry);
+        for (int attempt = 1; attempt < PREPARE_ATTEMPTS && !toRetry.isEmpty(); attempt++) {
+            List<Long> pending = List.copyOf(toRetry);
+            toRetry.clear();
+            result = runAttempt(label, pending.size(), number -> pending.get((int) number), task, toRetry);
         }
-        if (!again.isEmpty() || result.failed() > 0) {
+        if (!toRetry.isEmpty() || result.failed() > 0) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE,
-                    "Could not " + what + ": " + result.failures() + " after " + ROUNDS + " attempts.");
+                    "Could not " + label + ": " + result.failures() + " after " + PREPARE_ATTEMPTS + " attempts.");
         }
     }
 
-    private LoadResult round(
-            String what, long count, java.util.function.LongUnaryOperator numbers, Task task, Queue<Long> again)
+    private LoadResult runAttempt(
+            String label, long count, java.util.function.LongUnaryOperator numbers, Task task, Queue<Long> toRetry)
             throws InterruptedException {
-        Job job = Steps.of(what, ticket -> {
+        Job job = FunctionJob.of(label, ticket -> {
             long number = numbers.applyAsLong(ticket.number());
-            task.start(number, new NotedTicket(ticket, succeeded -> {
+            task.start(number, new ObservedTicket(ticket, succeeded -> {
                 if (!succeeded) {
-                    again.add(number);
+                    toRetry.add(number);
                 }
             }));
         });
-        int inFlight = plan.pace() instanceof Pace.Closed closed
+        int inFlight = plan.loadModel() instanceof LoadModel.Closed closed
                 ? Math.max(PREPARE_IN_FLIGHT, closed.inFlight())
                 : PREPARE_IN_FLIGHT;
-        return run(what, job, new Pace.Closed(inFlight), new Bounds(PREPARE_MAX, count, plan.drain()));
+        return run(label, job, new LoadModel.Closed(inFlight), new RunLimits(PREPARE_TIMEOUT, count, plan.drain()));
     }
 
     /** Allocates an address in every pool for each subscriber below {@code subscribersEach}. */
@@ -195,12 +201,17 @@ public final class Session {
 
     /** Releases the run's allocations and deletes its pools. */
     public void cleanUp() throws InterruptedException {
-        for (PoolBook book : pools.books()) {
-            CheckedCalls calls = new CheckedCalls(List.of(book), fleet.target("any", pools));
-            if (book.entered() > 0) {
-                watching.step("release in " + book.pool());
-                Queue<Long> again = new ConcurrentLinkedQueue<>();
-                round("release", book.entered(), n -> n, (n, t) -> calls.release(0, (int) n, t, 0), again);
+        for (PoolLedger ledger : pools.ledgers()) {
+            CheckedCalls calls = new CheckedCalls(List.of(ledger), fleet.target("any", pools));
+            if (ledger.usedSubscribers() > 0) {
+                progress.step("release in " + ledger.pool());
+                Queue<Long> toRetry = new ConcurrentLinkedQueue<>();
+                runAttempt(
+                        "release",
+                        ledger.usedSubscribers(),
+                        n -> n,
+                        (n, t) -> calls.release(0, (int) n, t, 0),
+                        toRetry);
             }
         }
         pools.delete().forEach(report::note);

@@ -7,20 +7,20 @@ import java.util.concurrent.atomic.AtomicLong;
  * Drives a closed loop. There is one slot per call in flight, and the thread that completes a slot's call starts its
  * next one.
  */
-final class ClosedStarter implements LoadRun.Starter {
+final class ClosedLoopDriver implements LoadRun.Driver {
     private final LoadRun run;
     private final AtomicLong next = new AtomicLong();
-    private final AtomicInteger busy;
+    private final AtomicInteger activeSlots;
     private volatile boolean stopped;
 
-    ClosedStarter(LoadRun run) {
+    ClosedLoopDriver(LoadRun run) {
         this.run = run;
-        this.busy = new AtomicInteger(run.pace().inFlight());
+        this.activeSlots = new AtomicInteger(run.loadModel().inFlight());
     }
 
     @Override
     public void begin() {
-        for (int i = 0; i < run.pace().inFlight(); i++) {
+        for (int i = 0; i < run.loadModel().inFlight(); i++) {
             new Slot(i).advance();
         }
     }
@@ -32,7 +32,7 @@ final class ClosedStarter implements LoadRun.Starter {
 
     @Override
     public long started() {
-        return Math.min(next.get(), run.bounds().count());
+        return Math.min(next.get(), run.limits().count());
     }
 
     @Override
@@ -43,7 +43,7 @@ final class ClosedStarter implements LoadRun.Starter {
     private final class Slot implements Job.Ticket {
         private static final int STARTING = 0;
         private static final int WAITING = 1;
-        private static final int ENDED_MEANWHILE = 2;
+        private static final int COMPLETED_DURING_START = 2;
 
         private final int slot;
         private final AtomicInteger state = new AtomicInteger();
@@ -61,9 +61,9 @@ final class ClosedStarter implements LoadRun.Starter {
         void advance() {
             do {
                 number = stopped ? Long.MAX_VALUE : next.getAndIncrement();
-                if (number >= run.bounds().count()) {
-                    if (busy.decrementAndGet() == 0) {
-                        run.ended();
+                if (number >= run.limits().count()) {
+                    if (activeSlots.decrementAndGet() == 0) {
+                        run.markDrained();
                     }
                     return;
                 }
@@ -85,18 +85,18 @@ final class ClosedStarter implements LoadRun.Starter {
 
         @Override
         public void succeeded(int kind) {
-            run.answered(kind, startNanos, null);
-            goOn();
+            run.callCompleted(kind, startNanos, null);
+            startNext();
         }
 
         @Override
         public void failed(int kind, String reason) {
-            run.answered(kind, startNanos, reason);
-            goOn();
+            run.callCompleted(kind, startNanos, reason);
+            startNext();
         }
 
-        private void goOn() {
-            if (!state.compareAndSet(STARTING, ENDED_MEANWHILE)) {
+        private void startNext() {
+            if (!state.compareAndSet(STARTING, COMPLETED_DURING_START)) {
                 advance();
             }
         }

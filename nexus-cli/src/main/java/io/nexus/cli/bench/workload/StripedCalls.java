@@ -2,18 +2,18 @@ package io.nexus.cli.bench.workload;
 
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.load.Job.Ticket;
-import io.nexus.cli.bench.verify.PoolBook;
+import io.nexus.cli.bench.verify.PoolLedger;
 import java.util.List;
 
 /** Offers verified calls to jobs outside this package. Subscriber numbers are striped over the pools. Thread-safe. */
-public final class SingleCalls {
+public final class StripedCalls {
     private final CheckedCalls calls;
 
     /**
-     * @param books the ledgers of the pools, which must all have room for the same number of subscribers
+     * @param ledgers the ledgers of the pools, which must all have room for the same number of subscribers
      */
-    public SingleCalls(List<PoolBook> books, Fleet.Target target) {
-        this.calls = new CheckedCalls(books, target);
+    public StripedCalls(List<PoolLedger> ledgers, Fleet.Target target) {
+        this.calls = new CheckedCalls(ledgers, target);
     }
 
     /** Allocates for a subscriber that has no other call in flight. */
@@ -25,7 +25,7 @@ public final class SingleCalls {
     public void lookup(int subscriber, Ticket ticket) {
         int pool = subscriber % calls.pools();
         int number = subscriber / calls.pools();
-        if (calls.book(pool).holds(number)) {
+        if (calls.ledger(pool).holds(number)) {
             calls.lookup(pool, number, ticket, 0);
         } else {
             ticket.failed(0, "HOLDS_NOTHING");

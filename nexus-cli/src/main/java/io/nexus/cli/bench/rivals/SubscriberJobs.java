@@ -1,22 +1,22 @@
 package io.nexus.cli.bench.rivals;
 
+import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
-import io.nexus.cli.bench.load.NotedTicket;
-import io.nexus.cli.bench.load.Steps;
+import io.nexus.cli.bench.load.ObservedTicket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Builds the jobs that every rival runs: allocations for new subscribers and lookups of existing ones. Thread-safe. */
-final class Holders {
-    private final int most;
+final class SubscriberJobs {
+    private final int subscribersMax;
     private final AtomicInteger next = new AtomicInteger();
-    private final AtomicInteger answered = new AtomicInteger();
+    private final AtomicInteger allocated = new AtomicInteger();
 
     /**
-     * @param most the maximum number of subscribers
+     * @param subscribersMax the maximum number of subscribers
      */
-    Holders(int most) {
-        this.most = most;
+    SubscriberJobs(int subscribersMax) {
+        this.subscribersMax = subscribersMax;
     }
 
     /** Starts the call for one subscriber without blocking. */
@@ -30,20 +30,20 @@ final class Holders {
     }
 
     Job allocate(Call call) {
-        return Steps.of("allocate", ticket -> {
+        return FunctionJob.of("allocate", ticket -> {
             int subscriber = next.getAndIncrement();
-            if (subscriber >= most) {
+            if (subscriber >= subscribersMax) {
                 ticket.failed(0, "NO_ADDRESS_LEFT");
             } else {
-                call.start(subscriber, new NotedTicket(ticket, succeeded -> answered.addAndGet(succeeded ? 1 : 0)));
+                call.start(subscriber, new ObservedTicket(ticket, succeeded -> allocated.addAndGet(succeeded ? 1 : 0)));
             }
         });
     }
 
     /** Looks up subscribers from the older half only, because the latest allocations may not have completed. */
     Job lookup(Call call) {
-        return Steps.of(
+        return FunctionJob.of(
                 "lookup",
-                ticket -> call.start(ThreadLocalRandom.current().nextInt(Math.max(1, answered.get() / 2)), ticket));
+                ticket -> call.start(ThreadLocalRandom.current().nextInt(Math.max(1, allocated.get() / 2)), ticket));
     }
 }
