@@ -1,9 +1,9 @@
 package io.nexus.api.cluster;
 
 import io.nexus.api.common.concurrent.EventThread;
+import io.nexus.api.common.concurrent.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -56,12 +56,7 @@ public final class ClusterThreads implements AutoCloseable {
     }
 
     private static ScheduledThreadPoolExecutor single(String name) {
-        ThreadFactory factory = task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, factory);
+        ScheduledThreadPoolExecutor executor = Threads.daemons(name).scheduler();
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         executor.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);

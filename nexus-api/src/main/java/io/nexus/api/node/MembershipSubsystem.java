@@ -26,7 +26,6 @@ import io.nexus.api.cluster.heartbeat.HeartbeatSender;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.heartbeat.ObservedCluster;
 import io.nexus.api.cluster.heartbeat.QuorumLeadershipCheck;
-import io.nexus.api.cluster.heartbeat.SenderIdTransport;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.placement.ReplicaReconciler;
@@ -111,7 +110,7 @@ public final class MembershipSubsystem implements AutoCloseable {
                 nodeId -> NodeEntry.nameOf(nodeId, base.topology.current().nodes()));
         FreshnessTracker freshness = new FreshnessTracker(self::position, self.nanos());
         HeartbeatTransport transport = new DiskMarkTransport(
-                new GrpcHeartbeatTransport(base.channels, settings.timeout()),
+                new GrpcHeartbeatTransport(base.channels, base.topology.current().clusterId(), settings.timeout()),
                 marks,
                 base.bootstrap.oldDisks(),
                 base.topology::current,
@@ -123,18 +122,16 @@ public final class MembershipSubsystem implements AutoCloseable {
                 new AddressAnnouncer(transport, addressClient, base.channels, base.bootstrap::refuse);
         this.addresses = new AddressRecorder(
                 addressClient.self(), base.topology, dependencies.router, announcer::isAccepted, self.nanos());
-        SenderIdTransport identifiedTransport =
-                new SenderIdTransport(announcer, base.topology.current().clusterId(), self.selfId());
         this.leadershipCheck = new QuorumLeadershipCheck(
                 self,
-                identifiedTransport,
+                announcer,
                 threads.cluster(),
                 dependencies.checkExecutor,
                 (segment, confirmation) -> freshness.proven(segment, confirmation.asOfNanos()));
         this.heartbeats = new HeartbeatSender(
                 self,
                 base.topology,
-                identifiedTransport,
+                announcer,
                 settings,
                 threads.cluster(),
                 new HeartbeatSender.Sinks(

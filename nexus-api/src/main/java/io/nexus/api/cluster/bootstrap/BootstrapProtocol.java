@@ -4,6 +4,7 @@ import io.nexus.api.cluster.TopologyMapper;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Answer;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Verdict;
 import io.nexus.api.cluster.identity.BootstrapStage;
+import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.common.concurrent.EventThread;
@@ -64,7 +65,7 @@ public final class BootstrapProtocol implements AutoCloseable {
     private final BootstrapPolicy rules;
     private final BootstrapResponder answers;
     private final BootstrapTransport wire;
-    private final TopologyAdoption taking;
+
     private final EventThread thread;
     private final Duration interval;
     private final CompletableFuture<ClusterPlan> inForce = new CompletableFuture<>();
@@ -90,7 +91,7 @@ public final class BootstrapProtocol implements AutoCloseable {
         this.rules = new BootstrapPolicy(terms);
         this.answers = new BootstrapResponder(identity, terms, rules, thread);
         this.wire = wire;
-        this.taking = new TopologyAdoption(identity, terms);
+
         this.thread = thread;
         this.interval = interval;
     }
@@ -307,12 +308,7 @@ public final class BootstrapProtocol implements AutoCloseable {
         gather(List.of(address), to -> wire.replace(to, request), heard -> {
             Answer<ReplaceReply> answer = heard.get(address);
             ReplaceReply reply = answer == null ? null : answer.reply();
-            String refusal = reply == null
-                    ? "nothing"
-                    : taking.take(
-                            me,
-                            reply,
-                            joining == null ? "takes the seats of the node that was here" : "joins the cluster");
+            String refusal = reply == null ? "nothing" : adoptTopology(me, reply);
             if (refusal.isEmpty()) {
                 round();
             } else {
@@ -322,6 +318,38 @@ public final class BootstrapProtocol implements AutoCloseable {
                 later(List.of(what + address + " answers: " + refusal));
             }
         });
+    }
+
+    /**
+     * Stores the topology of a running cluster if it is compatible with this node's configuration and contains this
+     * node. Blocks on disk.
+     *
+     * @return the reason why the reply has no usable topology; empty on success
+     */
+    private String adoptTopology(StoredIdentity me, ReplaceReply reply) {
+        if (!reply.getAccepted()) {
+            return reply.getRefusal().isEmpty() ? "no" : reply.getRefusal();
+        }
+        ClusterPlan plan;
+        try {
+            plan = TopologyMapper.fromWire(reply.getPlan());
+        } catch (IllegalArgumentException e) {
+            return "a malformed plan: " + e.getMessage();
+        }
+        List<String> differences = terms.differences(ImmutableSettings.of(plan));
+        if (!differences.isEmpty()) {
+            return String.join("; ", differences);
+        }
+        if (!plan.nodes().contains(terms.self().entry(me.nodeId()))) {
+            return "its plan does not name this node yet";
+        }
+        if (identity.stage() == BootstrapStage.BLANK) {
+            identity.replace(plan);
+            log.atInfo()
+                    .addKeyValue("cluster", plan.clusterId())
+                    .log(joining == null ? "takes the seats of the node that was here" : "joins the cluster");
+        }
+        return "";
     }
 
     private void later(List<String> why) {

@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 /** Over the live channels; a node that does not answer is dialled again at once. */
 public final class GrpcHeartbeatTransport implements HeartbeatTransport {
     private final PeerChannels channels;
+    private final String clusterId;
     private final Duration timeout;
 
-    public GrpcHeartbeatTransport(PeerChannels channels, Duration timeout) {
+    public GrpcHeartbeatTransport(PeerChannels channels, String clusterId, Duration timeout) {
         this.channels = channels;
+        this.clusterId = clusterId;
         this.timeout = timeout;
     }
 
@@ -27,9 +29,13 @@ public final class GrpcHeartbeatTransport implements HeartbeatTransport {
         if (channel == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("not in the roster"));
         }
+        HeartbeatRequest identified = request.toBuilder()
+                .setClusterId(clusterId)
+                .setFrom(channels.selfId())
+                .build();
         CompletableFuture<HeartbeatReply> reply = UnaryCall.of(observer -> ClusterPeerServiceGrpc.newStub(channel)
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .heartbeat(request, observer));
+                .heartbeat(identified, observer));
         return reply.whenComplete((answer, failure) -> {
             if (failure != null) {
                 channels.hurry(nodeId);

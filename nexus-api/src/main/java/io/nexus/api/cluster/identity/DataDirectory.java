@@ -1,6 +1,5 @@
 package io.nexus.api.cluster.identity;
 
-import io.nexus.api.cluster.address.AddressChangeGate;
 import io.nexus.statemachine.model.AddressChangeValidator;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -48,7 +47,7 @@ public record DataDirectory(Path root) {
         return root.resolve("recovery");
     }
 
-    /** The operator creates this file to let the node start at a new address without its peers: {@link AddressChangeGate}. */
+    /** The operator creates this file to let the node start at a new address without its peers: {@code AddressChangeGate}. */
     public Path addressConfirmation() {
         return root.resolve("confirm-address-change");
     }
@@ -154,7 +153,7 @@ public record DataDirectory(Path root) {
         }
     }
 
-    /** Refuses the address changes that cannot succeed; {@link AddressChangeGate} decides on the others. */
+    /** Refuses the address changes that cannot succeed; {@code AddressChangeGate} decides on the others. */
     private void checkAddresses(StoredIdentity stored, ClusterPlan plan, NodeEntry configured) {
         NodeEntry recorded = plan.node(stored.nodeId()).orElse(configured);
         if (plan.nodes().size() == 1 || recorded.equals(configured)) {

@@ -5,6 +5,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.PeerReports;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command.AdvanceMove;
@@ -15,7 +16,6 @@ import io.nexus.statemachine.model.SeatMove;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -43,11 +43,8 @@ public final class Rebalancer implements AutoCloseable {
     private final ProgressEvaluator progress;
     private final MoveSelector nextMove;
     private final PlacementMetrics metrics;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread looking = new Thread(task, "nexus-placement");
-        looking.setDaemon(true);
-        return looking;
-    });
+    private final ScheduledExecutorService thread =
+            Threads.daemons("nexus-placement").scheduler();
     private @Nullable PlacementObserver observer;
     private volatile Degradation degraded = Degradation.NOTHING;
     private volatile boolean waiting;
