@@ -7,8 +7,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The two threads of this package: one that never blocks and on which heartbeats and proofs live, one for the disk and
- * for founding.
+ * Owns the two threads of the cluster packages. The <em>cluster thread</em> runs heartbeats and leadership checks and
+ * must never block. The <em>disk thread</em> runs bootstrap, replica reconciliation and other work that may block on
+ * disk.
  */
 public final class ClusterThreads implements AutoCloseable {
     private static final long STOP_SECONDS = 5;
@@ -24,23 +25,23 @@ public final class ClusterThreads implements AutoCloseable {
         return new EventThread(disk);
     }
 
-    /** Ends everything on the thread that never blocks. */
+    /** Stops the cluster thread and discards its pending tasks. */
     public void stopCluster() {
         cluster.shutdownNow();
     }
 
-    /** Ends everything at once, as a dying process does. */
+    /** Stops both threads without waiting, as a crash would. */
     public void cut() {
         cluster.shutdownNow();
         disk.shutdownNow();
     }
 
-    /** Runs one task at a time, which may block. */
+    /** Returns the disk thread as an executor. It runs one task at a time, and tasks may block. */
     public Executor diskExecutor() {
         return disk;
     }
 
-    /** Drops timers, waits for what is running. Blocks for up to five seconds. */
+    /** Cancels all timers and waits up to five seconds for the disk thread to finish its tasks. */
     @Override
     public void close() {
         cluster.shutdownNow();

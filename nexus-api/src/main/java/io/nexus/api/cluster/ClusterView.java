@@ -3,14 +3,20 @@ package io.nexus.api.cluster;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 
-/** What this node knows of the cluster now. Thread-safe, never blocks; answers are immutable snapshots. */
+/**
+ * This node's current view of the cluster: topology, liveness of the nodes and staleness of the local replicas.
+ * Thread-safe and non-blocking; all results are immutable snapshots.
+ */
 public interface ClusterView {
     String selfId();
 
-    /** The current layout: from stream 0 once it is there, from the founding act before. */
+    /**
+     * Returns the current topology: the meta group's once this node has received it, and until then the one in
+     * {@code node.json}.
+     */
     ClusterPlan plan();
 
-    /** Nodes and seats that are on their way; nothing while that is not known. */
+    /** Returns the membership changes and replica moves in progress, or none if they are not known yet. */
     default ClusterChanges changes() {
         return ClusterChanges.NONE;
     }
@@ -18,20 +24,21 @@ public interface ClusterView {
     Liveness liveness(String nodeId);
 
     /**
-     * How old the store's copy of a segment is at most, in milliseconds: 0 where this node leads and has just proven
-     * it; -1 while no owner was heard of since this node started, or while the copy is suspect or being replaced. Holds
-     * without synchronised clocks.
+     * Returns an upper bound on the staleness of the local replica of a segment, in milliseconds. The bound does not
+     * depend on synchronized clocks. It is 0 if this node has just confirmed that it leads the segment. It is -1 if the
+     * replica has not caught up with a leader since this node started, is suspected to be corrupt, or is being
+     * replaced.
      */
     long stalenessMillis(int segment);
 
     /**
-     * How a node answers.
+     * The failure detector's assessment of a node.
      *
-     * @param lastSeenMillis since the last answered heartbeat; -1: never; 0 for this node itself
+     * @param lastSeenMillis time since the node's last heartbeat reply; -1 if it has never replied; 0 for this node
      */
     record Liveness(State state, long lastSeenMillis) {}
 
-    /** An observation of this node; it never moves ownership by itself. */
+    /** A node's state as observed locally. A change of state alone never changes a Raft leader. */
     enum State {
         UP,
         SUSPECT,

@@ -5,8 +5,8 @@ import io.nexus.api.peer.v1.HeartbeatRequest;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends one heartbeat to a node of the roster. Never blocks; the future completes on any thread, exceptionally if no
- * answer came within the timeout.
+ * Sends one heartbeat to another node of the cluster. Never blocks. The future may complete on any thread, and fails if
+ * no reply arrives within the timeout.
  */
 @FunctionalInterface
 public interface HeartbeatTransport {

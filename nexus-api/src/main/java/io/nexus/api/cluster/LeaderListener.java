@@ -1,6 +1,9 @@
 package io.nexus.api.cluster;
 
-/** Hears from heartbeats who leads a segment in a term. Called often, with old news too; must not block or throw. */
+/**
+ * Receives the leader of a segment and its term, as reported in heartbeats. Calls are frequent and may carry outdated
+ * terms. An implementation must not block or throw.
+ */
 @FunctionalInterface
 public interface LeaderListener {
     void owner(int segment, long term, String nodeId);

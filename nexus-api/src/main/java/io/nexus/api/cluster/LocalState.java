@@ -10,10 +10,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells the others of itself. Thread-safe, never blocks.
+ * Gives access to the local state that this node reports to its peers. Thread-safe and non-blocking.
  *
- * @param groups the term of a group must be the current one at the moment of the call: proofs of leadership rest on it
- * @param intact false for a segment whose copy here is suspect or being replaced
+ * @param groups must return each Raft group's term as of the moment of the call, because leadership confirmation
+ *     depends on it
+ * @param intact false for a segment whose local replica is suspected to be corrupt or is being replaced
  * @param nanos {@link System#nanoTime}
  */
 public record LocalState(
@@ -22,7 +23,10 @@ public record LocalState(
         return store.segment(segment).position();
     }
 
-    /** False also for the rows of an empty member that waits to be taken in: it serves nobody yet. */
+    /**
+     * Returns whether the local replica is usable: it is intact and is not installing a snapshot. A new Raft replica is
+     * not usable until the leader has added it to the configuration.
+     */
     public boolean isWhole(GroupState group) {
         return group.condition() != Condition.INSTALLING
                 && (!group.hosted() || group.members().contains(selfId))

@@ -10,21 +10,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node said of itself in its last answered heartbeat.
+ * The state that a peer reported in its latest heartbeat reply.
  *
- * @param receivedNanos when, by {@link System#nanoTime}
- * @param hosted segments whose group runs there
- * @param led segments that it provably led
- * @param copies its copy of each segment
+ * @param receivedNanos when the reply arrived, by {@link System#nanoTime}
+ * @param hosted the segments whose Raft group runs on the peer
+ * @param led the segments for which the peer has confirmed its leadership
+ * @param copies the peer's replica of each segment
  */
 public record PeerReport(
         String nodeId, long receivedNanos, Set<Integer> hosted, Map<Integer, Led> led, Map<Integer, Copy> copies) {
 
     /**
-     * A segment that the node led.
+     * The peer's leadership of one segment.
      *
-     * @param seated this node is in the group's configuration, as its leader knows it
-     * @param members of that configuration
+     * @param seated whether the local node is in the Raft configuration, according to that leader
+     * @param members the node ids in that configuration
      */
     public record Led(long term, boolean seated, Set<String> members) {
         public Led(long term, boolean seated) {
@@ -33,11 +33,11 @@ public record PeerReport(
     }
 
     /**
-     * A node's copy of a segment.
+     * The state of the peer's replica of one segment.
      *
-     * @param intact false while it is suspect or being replaced
-     * @param digest of its rows at this seq; null if it did not tell
-     * @param leader node id that the other node takes for the leader; null if it knows none
+     * @param intact false while the replica is suspected to be corrupt or is being replaced
+     * @param leader the node id of the leader according to the peer; null if it knows none
+     * @param digest the digest of the replica's rows at {@code seq}; null if not reported
      */
     public record Copy(
             int incarnation,

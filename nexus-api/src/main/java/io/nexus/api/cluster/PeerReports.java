@@ -3,7 +3,10 @@ package io.nexus.api.cluster;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The last report of each node of the roster that was heard of since this node started. Thread-safe, never blocks. */
+/**
+ * Provides the latest report of each peer that has replied to a heartbeat since this node started. Thread-safe and
+ * non-blocking.
+ */
 public interface PeerReports {
     @Nullable
     PeerReport report(String nodeId);

@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A plan read for one node. */
+/** Looks up the replica assignments of a topology on behalf of one node. */
 public record ReplicaAssignments(ClusterPlan plan, String selfId) {
-    /** Segments in which the plan seats this node, ascending. */
+    /** Returns the segments of which this node is assigned a voting replica, in ascending order. */
     public Set<Integer> mine() {
         Set<Integer> mine = new TreeSet<>();
         for (int segment = 0; segment < plan.groupCount(); segment++) {
@@ -23,7 +23,7 @@ public record ReplicaAssignments(ClusterPlan plan, String selfId) {
         return Collections.unmodifiableSet(mine);
     }
 
-    /** Preferred owner first. */
+    /** Returns the nodes that are assigned a voting replica of the segment, preferred leader first. */
     public List<NodeEntry> members(int segment) {
         return plan.seats().get(segment).stream().map(this::require).toList();
     }
@@ -38,12 +38,16 @@ public record ReplicaAssignments(ClusterPlan plan, String selfId) {
     private NodeEntry require(String nodeId) {
         NodeEntry entry = entry(nodeId);
         if (entry == null) {
-            throw new IllegalArgumentException("the plan seats " + nodeId + ", which is not in its roster");
+            throw new IllegalArgumentException(
+                    "the topology assigns a replica to node " + nodeId + ", which is not a cluster member");
         }
         return entry;
     }
 
-    /** The same number for the same intent, on whatever node and however often it is proposed. */
+    /**
+     * Derives a command id from a description of the command. Every node derives the same id on every attempt, so the
+     * state machine deduplicates repeated proposals.
+     */
     public static long commandId(String intent) {
         return UUID.nameUUIDFromBytes(intent.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
     }

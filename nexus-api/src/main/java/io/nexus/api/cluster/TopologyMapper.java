@@ -9,7 +9,7 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 
-/** Plans and roster entries as they travel between nodes. */
+/** Converts topologies and node entries to and from their protobuf messages. */
 public final class TopologyMapper {
     private TopologyMapper() {}
 
@@ -50,9 +50,9 @@ public final class TopologyMapper {
     }
 
     /**
-     * The plan as this node uses it.
+     * Decodes and validates a topology.
      *
-     * @throws IllegalArgumentException if it contradicts itself
+     * @throws IllegalArgumentException if the topology is inconsistent or has invalid settings
      */
     public static ClusterPlan fromWire(Plan wire) {
         ClusterPlan plan = new ClusterPlan(

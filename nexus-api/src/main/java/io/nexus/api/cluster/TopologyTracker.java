@@ -24,10 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster's current plan: from {@code node.json} at first, then from the meta group's stream, from which every node
- * learns it; where that does not come, from another node. Only ever moves to higher versions.
+ * Tracks the cluster's current topology ({@link ClusterPlan}). It starts with the one in {@code node.json} and then
+ * follows the change sets of the meta group. A node that receives no change sets can also obtain the topology from a
+ * peer. The version only ever increases.
  *
- * <p>Threads: reading from any thread; {@link #onStep} on the writer's; listeners and the disk on the executor given.
+ * <p>Threads: any thread may read. {@link #onStep} runs on the thread that writes the meta segment. Listeners and disk
+ * access run on the given executor.
  */
 public final class TopologyTracker implements StepListener {
     private static final Logger log = LoggerFactory.getLogger(TopologyTracker.class);
@@ -43,9 +45,9 @@ public final class TopologyTracker implements StepListener {
     private @Nullable Position readAt;
 
     /**
-     * @param identity of a node whose plan is in force
-     * @param metaStore of segment 0
-     * @param disk runs one task at a time; may block
+     * @param identity the identity of a node whose topology is committed
+     * @param metaStore the store of segment 0
+     * @param disk runs one task at a time; tasks may block
      */
     public TopologyTracker(NodeIdentity identity, SegmentStore metaStore, Executor disk) {
         this.identity = identity;
@@ -54,10 +56,13 @@ public final class TopologyTracker implements StepListener {
         this.moment = new Moment(identity.requirePlan(), ClusterChanges.NONE);
     }
 
-    /** The plan and what is under way beside it, as one entry of the meta group's log left them. */
+    /** The topology and the changes in progress, both as of the same entry in the meta group's log. */
     public record Moment(ClusterPlan plan, ClusterChanges changes) {}
 
-    /** For whoever holds one against the other: asked apart, a seat may be neither promised any more nor there yet. */
+    /**
+     * Returns the topology and the changes together. A caller that compares them must use this method: with separate
+     * reads, a replica could appear in neither, because its move ended in between.
+     */
     public Moment moment() {
         return moment;
     }
@@ -67,26 +72,30 @@ public final class TopologyTracker implements StepListener {
     }
 
     /**
-     * What is under way beside the plan; never older than the plan says, except before the store was read, and while only
-     * another node told the plan.
+     * Returns the membership changes and replica moves in progress. They are at least as recent as the topology, except
+     * before the store has been read and while the topology has come only from a peer.
      */
     public ClusterChanges changes() {
         return moment.changes;
     }
 
-    /** True once the plan was found in the meta group's state, that is, once the cluster's founding is on record. */
+    /**
+     * Returns whether the meta group is known to have recorded the topology, which completes the cluster's bootstrap.
+     */
     public boolean recorded() {
         return recorded;
     }
 
-    /** Hears of every newer plan, after it became the current one. A listener must not throw. */
+    /**
+     * Registers a listener that receives each newer topology after it has become current. The listener must not throw.
+     */
     public void listen(Consumer<ClusterPlan> listener) {
         listeners.add(listener);
     }
 
     /**
-     * Reads the plan's row if the store changed since the last look: an installed segment brings no steps. Blocks on
-     * disk; called on the disk executor.
+     * Reads the topology from the store if the store has changed since the last call. This is needed because installing
+     * a snapshot produces no change sets. Blocks on disk; call it on the disk executor.
      */
     public void refresh() {
         Position position = metaStore.position();
@@ -95,13 +104,16 @@ public final class TopologyTracker implements StepListener {
         }
         byte[] planRow = metaStore.get(PLAN_KEY);
         byte[] changesRow = metaStore.get(CHANGES_KEY);
-        if (position.equals(metaStore.position())) { // else they may be of two moments: the next look reads them
+        if (position.equals(metaStore.position())) { // otherwise the rows may not match; the next call retries
             readAt = position;
             learn(planRow, changesRow);
         }
     }
 
-    /** From another node, which has it from the meta group: a newer plan than the founding one is on record there. */
+    /**
+     * Adopts a topology from a peer if it is newer. Only the meta group creates versions after the initial one, so a
+     * newer topology is known to be recorded there.
+     */
     public void hear(ClusterPlan plan) {
         if (plan.version() > current().version()) {
             learn(PlanCodec.encode(plan), null);
@@ -149,7 +161,7 @@ public final class TopologyTracker implements StepListener {
         log.atInfo()
                 .addKeyValue("version", plan.version())
                 .addKeyValue("nodes", plan.nodes().size())
-                .log("the cluster's plan changed");
+                .log("Cluster topology changed");
         identity.keep(plan);
         listeners.forEach(listener -> listener.accept(plan));
     }

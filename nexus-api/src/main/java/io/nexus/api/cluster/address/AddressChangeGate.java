@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Raft id could vote twice in a term. Both would count themselves, so only the other nodes count here: any two of their
  * majorities share a node, and {@link AddressEndpoint} accepts only one of the processes.
  *
- * <p>Each round first sends Hello to the old address, the plan's addresses and {@code cluster.peers}. That finds a
+ * <p>Each round first sends Hello to the old address, the topology's addresses and {@code cluster.peers}. That finds a
  * running original, and nodes that have moved too. The node announces itself only when enough nodes have replied and none
  * knows a newer disk, because an accepted announcement invalidates every other copy of the directory.
  *
@@ -79,7 +79,7 @@ public final class AddressChangeGate implements AutoCloseable {
         return passed;
     }
 
-    /** Says why the node is waiting; empty if it is not. */
+    /** Returns the reasons why the node is waiting; empty if it is not. */
     public List<String> reasons() {
         return reasons;
     }
@@ -184,7 +184,7 @@ public final class AddressChangeGate implements AutoCloseable {
 
     private void retry(List<String> why) {
         if (!why.equals(reasons)) {
-            log.atInfo().addKeyValue("reasons", why).log("waiting for the other nodes to accept the new address");
+            log.atInfo().addKeyValue("reasons", why).log("Waiting for the other nodes to accept the new address");
         }
         reasons = List.copyOf(why);
         thread.after(retryInterval.toMillis(), () -> step(this::discover));

@@ -54,7 +54,8 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
     }
 
     private CompletableFuture<AnnounceReply> decide(NodeEntry node, List<DiskMark> runs) {
-        ClusterPlan plan = identity.requirePlan(); // ClusterIdInterceptor admits no call while this node has no plan
+        ClusterPlan plan =
+                identity.requirePlan(); // ClusterIdInterceptor admits no call before this node has a topology
         NodeEntry recorded = plan.node(node.nodeId()).orElse(null);
         if (recorded == null || node.nodeId().equals(identity.nodeId())) {
             return CompletableFuture.completedFuture(
@@ -117,7 +118,7 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
                 .addKeyValue("name", node.name())
                 .addKeyValue("peer", node.peerAddr())
                 .addKeyValue("raft", node.raftAddr())
-                .log("accepted the new addresses of a node");
+                .log("Accepted the new addresses of a node");
         return AnnounceReply.getDefaultInstance();
     }
 

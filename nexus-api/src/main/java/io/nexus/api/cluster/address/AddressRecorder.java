@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Asks the meta group to record this node's configured name and addresses whenever the plan has others.
+ * Asks the meta group to record this node's configured name and addresses whenever the topology lists different ones.
  *
  * <p>{@link #poll} runs on the disk thread and never blocks; the other methods may be called from any thread.
  */

@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two channels to each other node of the current plan. Channels are made and closed when the plan changes or a node
- * announces a new address; a node that stays at its address keeps its own.
+ * Maintains two gRPC channels to each peer: one for latency-sensitive calls and one for bulk transfers. Channels are
+ * opened and closed when the topology changes or a node announces a new address. A peer whose address is unchanged
+ * keeps its channels. Thread-safe.
  */
 public final class PeerChannels implements Peers, AutoCloseable {
     private final String selfId;
@@ -35,7 +36,7 @@ public final class PeerChannels implements Peers, AutoCloseable {
         follow();
     }
 
-    /** From now on, announced addresses override those of the plan. */
+    /** Makes announced addresses override those of the topology from now on. */
     public synchronized void prefer(AnnouncedAddresses addresses) {
         announced = addresses;
         addresses.onChange(this::follow);
@@ -65,8 +66,8 @@ public final class PeerChannels implements Peers, AutoCloseable {
     }
 
     /**
-     * Dials again at once where the last attempt failed: gRPC itself would wait up to two minutes. Called for nodes
-     * that do not answer heartbeats.
+     * Reconnects immediately if the last connection attempt failed; gRPC's own backoff would wait up to two minutes.
+     * Called when a heartbeat to the node fails.
      */
     public void hurry(String nodeId) {
         Pair pair = pairs.get(nodeId);
@@ -79,7 +80,7 @@ public final class PeerChannels implements Peers, AutoCloseable {
         }
     }
 
-    /** Cancels what is under way. */
+    /** Closes all channels and cancels the calls in flight. */
     @Override
     public synchronized void close() {
         closed = true;

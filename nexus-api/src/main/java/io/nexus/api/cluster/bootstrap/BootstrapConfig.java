@@ -8,18 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What this node is configured to found a cluster with.
+ * The part of this node's configuration that bootstrap uses.
  *
- * @param self how it presents itself
- * @param peers who founds the cluster
- * @param settings fixed for the cluster's life
- * @param members of each segment; never more than there are nodes
+ * @param self this node's name and advertised addresses
+ * @param peers the peer addresses of the initial nodes
+ * @param settings the settings that are fixed for the life of the cluster
+ * @param members the replication factor; a smaller cluster has one voting replica per node
  */
 public record BootstrapConfig(NodeAddresses self, PeerAddresses peers, ImmutableSettings settings, int members) {
     public BootstrapConfig {
         if (!self.peerAddr().equals(peers.self())) {
-            throw new IllegalArgumentException(
-                    "advertised peer address " + self.peerAddr() + " is not " + peers.self());
+            throw new IllegalArgumentException("advertised peer address " + self.peerAddr()
+                    + " differs from this node's entry in the peer list, " + peers.self() + peers.self());
         }
     }
 
@@ -35,7 +35,7 @@ public record BootstrapConfig(NodeAddresses self, PeerAddresses peers, Immutable
                 .build();
     }
 
-    /** Each setting in which another node's configuration differs, in words. */
+    /** Describes each setting in which another node's configuration differs from this one. */
     List<String> differences(FoundingSettings other) {
         List<String> words = new ArrayList<>();
         try {
@@ -46,7 +46,7 @@ public record BootstrapConfig(NodeAddresses self, PeerAddresses peers, Immutable
                     other.getFormatVersion(),
                     other.getVirtualNodes())));
         } catch (IllegalArgumentException e) {
-            words.add("its settings are not valid here: " + e.getMessage());
+            words.add("its settings are invalid: " + e.getMessage());
         }
         if (members != other.getMembers()) {
             words.add(inWords("hashring.replication", String.valueOf(other.getMembers()), String.valueOf(members)));

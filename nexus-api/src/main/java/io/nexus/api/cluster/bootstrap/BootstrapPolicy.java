@@ -16,12 +16,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node without a cluster does next, given what its peers answered. Pure; the safety argument is in
- * {@link BootstrapProtocol}.
+ * Decides the next bootstrap action of a node from its peers' Hello replies, and validates proposed topologies. All
+ * methods are pure. {@link BootstrapProtocol} describes the protocol and its safety argument.
  */
 final class BootstrapPolicy {
     private static final String START_AGAIN =
-            " The cluster has served nothing yet: stop all nodes, empty their data directories and start them again.";
+            " The cluster has not served any request yet: stop all nodes, empty their data directories"
+                    + " and start them again.";
 
     private final BootstrapConfig terms;
 
@@ -29,7 +30,7 @@ final class BootstrapPolicy {
         this.terms = terms;
     }
 
-    /** Whom to ask: the peer list while blank, afterwards the plan's nodes. */
+    /** Returns the addresses to send Hello to: the configured peers while blank, then the nodes of the topology. */
     List<String> targets(StoredIdentity me) {
         ClusterPlan plan = me.plan();
         return plan == null
@@ -42,17 +43,15 @@ final class BootstrapPolicy {
     }
 
     /**
-     * Decides on one round of answers.
+     * Decides on the next action after one round of Hello calls.
      *
-     * @param answers by address, one for each target
+     * @param answers the result of the call to each target, by address
      */
     Verdict judge(StoredIdentity me, Map<String, Answer<HelloReply>> answers) {
         Map<String, Answer<HelloReply>> sorted = new TreeMap<>(answers);
         ClusterPlan plan = me.plan();
         return plan == null ? judgeBlank(me, sorted) : judgeAccepted(me, plan, sorted);
     }
-
-    /* --------------- blank --------------- */
 
     private Verdict judgeBlank(StoredIdentity me, Map<String, Answer<HelloReply>> answers) {
         List<String> inForce = largestCluster(answers);
@@ -66,7 +65,7 @@ final class BootstrapPolicy {
         answers.forEach((address, answer) -> {
             HelloReply reply = answer.reply();
             if (reply == null) {
-                reasons.add("no answer from peer " + address + ": " + answer.failure());
+                reasons.add("no reply from peer " + address + ": " + answer.failure());
             } else {
                 reasons.addAll(misfits(address, reply, ids));
                 if (ids.add(reply.getNode().getNodeId())) {
@@ -80,7 +79,7 @@ final class BootstrapPolicy {
         String founder = terms.peers().bootstrapNode();
         return founder.equals(terms.peers().self())
                 ? new Verdict(Action.DRAW, List.of(), List.of())
-                : new Verdict(Action.WAIT, List.of("waits for " + founder + " to found the cluster"), List.of());
+                : new Verdict(Action.WAIT, List.of("waiting for " + founder + " to bootstrap the cluster"), List.of());
     }
 
     private static List<String> largestCluster(Map<String, Answer<HelloReply>> answers) {
@@ -97,12 +96,12 @@ final class BootstrapPolicy {
                 .orElse(List.of());
     }
 
-    /** Why this peer's answer keeps a cluster from being founded; empty if it is as it should be. */
+    /** Returns the reasons why this peer's reply prevents bootstrap; empty if there are none. */
     private List<String> misfits(String address, HelloReply reply, Set<String> ids) {
         String there = reply.getNode().getPeerAddr();
         if (reply.getNode().getNodeId().isEmpty() || !there.equals(address)) {
-            return List.of("the node at " + address + " says that its address is " + there
-                    + ": list it by the address that it advertises");
+            return List.of("the node at " + address + " advertises the address " + there
+                    + ": use that address in cluster.peers");
         }
         if (ids.contains(reply.getNode().getNodeId())) {
             return List.of("peer " + address + " has the node id of another node: two addresses lead to one node, or a"
@@ -122,28 +121,26 @@ final class BootstrapPolicy {
         return reasons;
     }
 
-    /** Status and metrics know nodes by their names. */
+    /** Reports a duplicate node name. Names must be unique because status and metrics identify nodes by name. */
     private static List<String> namesake(String address, String name, Map<String, String> named) {
         String other = named.putIfAbsent(name, address);
         return other == null
                 ? List.of()
-                : List.of("the nodes at " + other + " and " + address + " are both called " + name
-                        + ": give each a cluster.peer_id of its own");
+                : List.of("the nodes at " + other + " and " + address + " are both named " + name
+                        + ": give each a unique cluster.peer_id");
     }
 
     private String belongs(String address, HelloReply reply) {
         String cluster = "peer " + address + " belongs to cluster " + reply.getClusterId();
         if (reply.getInForce()) {
-            return cluster + " already, but no majority of the peers does: start the others; or, if this node is not to"
-                    + " join that cluster, give it another peer list";
+            return cluster + " already, but no majority of the peers does: start the other peers, or change"
+                    + " cluster.peers if this node should not join that cluster";
         }
         return terms.peers().bootstrapNode().equals(terms.peers().self())
-                ? cluster + ", which this node was founding when it lost its disk." + START_AGAIN
-                : cluster + ", which is being founded; waits for the offer of "
+                ? cluster + ", which this node was bootstrapping when it lost its disk." + START_AGAIN
+                : cluster + ", which is being bootstrapped; waiting for the topology from "
                         + terms.peers().bootstrapNode();
     }
-
-    /* --------------- accepted --------------- */
 
     private Verdict judgeAccepted(StoredIdentity me, ClusterPlan plan, Map<String, Answer<HelloReply>> answers) {
         List<String> reasons = new ArrayList<>();
@@ -154,7 +151,7 @@ final class BootstrapPolicy {
             String address = answer.getKey();
             HelloReply reply = answer.getValue().reply();
             if (reply == null) {
-                reasons.add("no answer from peer " + address + ": "
+                reasons.add("no reply from peer " + address + ": "
                         + answer.getValue().failure());
                 continue;
             }
@@ -164,8 +161,8 @@ final class BootstrapPolicy {
             }
             NodeEntry entry = entries.get(address);
             if (entry == null || !entry.nodeId().equals(reply.getNode().getNodeId())) {
-                reasons.add("the node at " + address + " is not the one that cluster " + plan.clusterId()
-                        + " is being founded with: it lost its disk." + START_AGAIN);
+                reasons.add("the node at " + address + " is not the one listed in the initial topology of cluster "
+                        + plan.clusterId() + ": it lost its disk." + START_AGAIN);
             } else if (reply.getBlank()) {
                 blank.add(address);
             } else if (!same) {
@@ -177,39 +174,38 @@ final class BootstrapPolicy {
             return new Verdict(Action.START, List.of(), List.of());
         }
         if (!blank.isEmpty()) {
-            reasons.add("waits until the plan of cluster " + plan.clusterId() + " is accepted by "
+            reasons.add("waiting for the initial topology of cluster " + plan.clusterId() + " to be accepted by "
                     + String.join(", ", blank));
         }
         boolean founder = InitialTopology.founder(plan).nodeId().equals(me.nodeId());
         return new Verdict(founder && !blank.isEmpty() ? Action.OFFER : Action.WAIT, reasons, blank);
     }
 
-    /* --------------- an offer --------------- */
-
-    /** Why a plan that is offered to this node is refused; null if it is accepted. */
+    /** Returns the reason to refuse a proposed initial topology, or null if this node accepts it. */
     @Nullable
     String refusal(StoredIdentity me, ClusterPlan offered, List<String> offererPeers) {
         ClusterPlan known = me.plan();
         if (known != null) {
             return known.clusterId().equals(offered.clusterId())
                     ? null
-                    : "it has accepted the plan of cluster " + known.clusterId() + " before";
+                    : "this node has already accepted the topology of cluster " + known.clusterId();
         }
         if (!terms.peers().all().equals(offererPeers)) {
-            return "the founder was started with another peer list than this node, "
+            return "the proposer was started with another peer list than this node, "
                     + terms.peers().difference(offererPeers);
         }
         List<String> addresses =
                 offered.nodes().stream().map(NodeEntry::peerAddr).sorted().toList();
         if (!addresses.equals(terms.peers().all())) {
-            return "the plan is for other nodes than the peer list";
+            return "the nodes in the topology differ from the peer list";
         }
         Set<String> ids = offered.nodes().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
         if (ids.size() != addresses.size() || !offered.seats().stream().allMatch(ids::containsAll)) {
-            return "the plan contradicts itself";
+            return "the topology is inconsistent";
         }
         if (!offered.nodes().contains(terms.self().entry(me.nodeId()))) {
-            return "the plan names another node at its address: it lost its disk, or its addresses changed."
+            return "the topology lists another node at this node's address: this node lost its disk, or its"
+                    + " addresses changed."
                     + START_AGAIN;
         }
         List<String> differences = terms.differences(ImmutableSettings.of(offered));
@@ -217,30 +213,33 @@ final class BootstrapPolicy {
     }
 
     /**
-     * What came back from a peer.
+     * The result of a call to one peer.
      *
-     * @param failure why there is no reply; empty if there is one
+     * @param failure the reason why there is no reply; empty if there is one
      */
     record Answer<T>(@Nullable T reply, String failure) {}
 
     /**
-     * What to do now.
+     * The next action of this node.
      *
-     * @param reasons why this node is in no cluster yet
-     * @param addresses whom the action is about
+     * @param reasons the reasons why this node is not in a cluster yet
+     * @param addresses the peers that the action applies to
      */
     record Verdict(Action action, List<String> reasons, List<String> addresses) {}
 
     enum Action {
-        /** Ask again later. */
+        /** Retry after a delay. */
         WAIT,
-        /** Draw the plan and accept it oneself. */
+        /** Create the initial topology and accept it locally. */
         DRAW,
-        /** Offer the plan to the nodes named. */
+        /** Propose the accepted topology to the given peers. */
         OFFER,
-        /** The plan is in force. */
+        /** The topology is committed, so the node may start its Raft groups. */
         START,
-        /** A cluster exists: ask one of the nodes named for the seats that this node's address had. */
+        /**
+         * The cluster exists already. Ask one of the given peers to let this node replace its predecessor at this
+         * address.
+         */
         REPLACE
     }
 }

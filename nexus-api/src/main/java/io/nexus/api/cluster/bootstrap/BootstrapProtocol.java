@@ -32,29 +32,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node gets into a cluster: by founding one with its peers, in whatever order they start, or by taking the seats
- * that its address had before the disk was lost.
+ * Brings a node into a cluster. The node bootstraps a new cluster with its peers, which may start in any order, joins a
+ * running cluster with a join token, or replaces the node that had its address before the disk was lost. Raft needs all
+ * initial replicas to start with the same configuration; this protocol agrees on it.
  *
- * <p><b>Protocol.</b> A blank node says Hello to every peer until all have answered. The one with the lowest address,
- * and no other, draws a plan, if all are blank and have the same list and settings. It <em>accepts</em> the plan itself
- * (on disk), then offers it to the others; a peer accepts, on disk before it answers, only while blank and only a plan
- * for its own list. All go on saying Hello. A node takes the plan to be <em>in force</em> when it has seen every node
- * of the plan say that it accepted it, or one say that it is in force; only then does it start groups.
+ * <p><b>Protocol.</b> A <em>blank</em> node, one that has accepted no topology, sends Hello to every configured peer
+ * until all have replied. If all are blank and have the same peer list and settings, the node with the lowest address
+ * (the <em>proposer</em>) creates the initial topology. It <em>accepts</em> the topology by writing it to disk, and
+ * then proposes it to the others. A peer accepts only while it is blank and only a topology that matches its own peer
+ * list, and it writes the topology to disk before it replies. All nodes keep sending Hello. A node considers the
+ * topology <em>committed</em> once every node in the topology has reported accepting it, or one has reported it
+ * committed. Only then does the node start its Raft groups.
  *
- * <p><b>Why there is never a second cluster.</b> (1) A node id accepts at most one plan in its life: the acceptance is
- * on disk before anyone hears of it, and whoever lost the disk is another node id, which no older plan names. (2) A
- * plan is in force only if every node id that it names accepted it: that can be seen at any later time and never
- * becomes untrue, so it does not matter who sees it, when, or after how many crashes. Hence two different plans in
- * force have no node id in common: the disks of all nodes of the first were lost before the second could be drawn.
- * Neither lost, late and repeated messages nor two processes that claim one address change that; they can only keep a
- * plan from coming into force. Who draws the plan matters for progress, not for safety.
+ * <p><b>Safety: a second cluster never forms.</b> (1) A node id accepts at most one topology in its lifetime. The
+ * acceptance is durable before any peer learns of it, and a node that lost its disk gets a new id, which no earlier
+ * topology contains. (2) A topology is committed only if every node id in it has accepted it. This condition is stable:
+ * once true it stays true, whichever node observes it and however many crashes intervene. It follows that two different
+ * committed topologies have no node id in common, so every node of the first must have lost its disk before the second
+ * could be created. Lost, delayed or duplicated messages, and two processes that claim one address, can prevent a
+ * commit but cannot violate safety. The choice of proposer matters only for liveness.
  *
- * <p><b>Progress.</b> A founder that crashes resumes with the plan on its disk. If a disk is lost between acceptance
- * and force, the plan stays unaccepted for ever and every node says what to do; nothing was served then. Once a plan is
- * in force, a lost disk is replaced through the meta group, see {@link NodeReplacementHandler}.
+ * <p><b>Liveness.</b> A proposer that crashes resumes with the topology on its disk. If a node loses its disk after the
+ * topology was created and before it is committed, the topology can never commit, and every node tells the operator how
+ * to start over. No request has been served at that point. After the commit, the meta group replaces a node that lost
+ * its disk; see {@link NodeReplacementHandler}.
  *
- * <p>Threads: everything that changes state runs on the executor given, which may block on disk. Other methods may be
- * called from any thread.
+ * <p>Threads: all state changes run on the given thread, which may block on disk. The other methods may be called from
+ * any thread.
  */
 public final class BootstrapProtocol implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BootstrapProtocol.class);
@@ -69,7 +73,7 @@ public final class BootstrapProtocol implements AutoCloseable {
     private final EventThread thread;
     private final Duration interval;
     private final CompletableFuture<ClusterPlan> inForce = new CompletableFuture<>();
-    private volatile List<String> reasons = List.of("is starting");
+    private volatile List<String> reasons = List.of("this node is starting");
     private volatile boolean closed;
     private int idleRounds;
     private int replaceAttempts;
@@ -77,8 +81,8 @@ public final class BootstrapProtocol implements AutoCloseable {
     private @Nullable DiskRollbackCheck imageCheck;
 
     /**
-     * @param thread single-threaded; not closed by this object
-     * @param interval between two rounds of Hello; grows up to sixfold while nothing changes
+     * @param thread runs the protocol; this object does not close it
+     * @param interval the delay between two rounds of Hello; it grows up to sixfold while nothing changes
      */
     public BootstrapProtocol(
             NodeIdentity identity,
@@ -100,25 +104,27 @@ public final class BootstrapProtocol implements AutoCloseable {
         thread.run(this::retry);
     }
 
-    /** Asks the others, before this node takes part again, whether its disk is an old one. Before {@link #start}. */
+    /**
+     * Makes a restarting node check with its peers for rolled-back disks before it starts. Call before {@link #start}.
+     */
     void guard(DiskRollbackCheck check) {
         imageCheck = check;
     }
 
-    /** A blank node asks a cluster to take it in instead. Before {@link #start}. */
+    /** Makes a blank node join a running cluster instead of bootstrapping one. Call before {@link #start}. */
     void order(JoinClient order) {
         joining = order;
     }
 
     /**
-     * Completes with the plan once it is in force; exceptionally if the disk fails, or with {@link JoinRefusedException}: the
-     * node must stop then.
+     * Completes with the topology once it is committed. Fails if the disk fails, if a disk was rolled back, or with
+     * {@link JoinRefusedException}; the node must then stop.
      */
     public CompletableFuture<ClusterPlan> inForce() {
         return inForce;
     }
 
-    /** Why this node is not in a cluster yet, in sentences for the operator; empty when it is. */
+    /** Returns the reasons why this node is not in a cluster yet, for the operator; empty once it is. */
     public List<String> reasons() {
         List<String> all = new ArrayList<>(reasons);
         if (!inForce.isDone()) {
@@ -131,13 +137,11 @@ public final class BootstrapProtocol implements AutoCloseable {
         return answers;
     }
 
-    /** Ends the rounds. */
+    /** Stops the protocol: no further round begins. */
     @Override
     public void close() {
         closed = true;
     }
-
-    /* --------------- rounds --------------- */
 
     private void retry() {
         attempt(this::round);
@@ -189,7 +193,9 @@ public final class BootstrapProtocol implements AutoCloseable {
                 .build();
     }
 
-    /** First the roster, then the plan of whoever has it. */
+    /**
+     * Joins in two steps: first asks the cluster to admit this node, then fetches the topology from one of its nodes.
+     */
     private void join(StoredIdentity me, JoinClient order) {
         if (!order.peers().isEmpty()) {
             replace(me, order.peers());
@@ -204,29 +210,32 @@ public final class BootstrapProtocol implements AutoCloseable {
                     if (response != null) {
                         log.atInfo()
                                 .addKeyValue("cluster", response.getClusterId())
-                                .log("the cluster takes this node in");
+                                .log("The cluster admitted this node");
                         order.admitted(response);
                         round();
                         return;
                     }
-                    Throwable why = failure == null ? new IllegalStateException("no answer") : failure;
+                    Throwable why = failure == null ? new IllegalStateException("no reply") : failure;
                     JoinClient.refusal(why)
                             .ifPresentOrElse(
                                     refusal -> inForce.completeExceptionally(new JoinRefusedException(refusal)),
-                                    () -> later(List.of("asks " + order.address() + " to be taken into its cluster: "
-                                            + RpcFailureText.text(why))));
+                                    () -> later(List.of("the request to join the cluster at " + order.address()
+                                            + " failed and will be retried: " + RpcFailureText.text(why))));
                 }));
     }
 
-    /** Not an error: the list only matters again when the disk is lost, and who was taken in may have none. */
+    /**
+     * Warns if {@code cluster.peers} differs from the topology. This is not an error: the list is needed again only
+     * after a disk loss, and a node that joined with a token may have no list.
+     */
     private void noteOtherList(ClusterPlan plan) {
         String difference = terms.peers()
                 .difference(plan.nodes().stream().map(NodeEntry::peerAddr).toList());
         if (!difference.isEmpty()) {
             log.atWarn()
                     .addKeyValue("cluster", difference)
-                    .log("the cluster's nodes are not those of cluster.peers: should this node lose its disk, it looks"
-                            + " for its cluster there");
+                    .log("The cluster's nodes differ from cluster.peers, which this node needs to find its cluster"
+                            + " if it loses its disk");
         }
     }
 
@@ -249,7 +258,7 @@ public final class BootstrapProtocol implements AutoCloseable {
                 identity.inForce();
                 log.atInfo()
                         .addKeyValue("cluster", identity.requirePlan().clusterId())
-                        .log("the plan is in force");
+                        .log("The initial topology is committed");
                 round();
             }
         }
@@ -271,7 +280,7 @@ public final class BootstrapProtocol implements AutoCloseable {
         log.atInfo()
                 .addKeyValue("cluster", clusterId)
                 .addKeyValue("nodes", nodes.size())
-                .log("drew the plan of a new cluster");
+                .log("Created the initial topology of a new cluster");
         round();
     }
 
@@ -285,9 +294,9 @@ public final class BootstrapProtocol implements AutoCloseable {
             heard.forEach((address, answer) -> {
                 FoundReply reply = answer.reply();
                 if (reply == null) {
-                    open.add("no answer from peer " + address + ": " + answer.failure());
+                    open.add("no reply from peer " + address + ": " + answer.failure());
                 } else if (!reply.getAccepted()) {
-                    open.add("peer " + address + " refuses the plan: " + reply.getRefusal());
+                    open.add("peer " + address + " refuses the initial topology: " + reply.getRefusal());
                 }
             });
             if (open.isEmpty()) {
@@ -308,14 +317,14 @@ public final class BootstrapProtocol implements AutoCloseable {
         gather(List.of(address), to -> wire.replace(to, request), heard -> {
             Answer<ReplaceReply> answer = heard.get(address);
             ReplaceReply reply = answer == null ? null : answer.reply();
-            String refusal = reply == null ? "nothing" : adoptTopology(me, reply);
+            String refusal = reply == null ? "(no reply)" : adoptTopology(me, reply);
             if (refusal.isEmpty()) {
                 round();
             } else {
                 String what = joining == null
-                        ? "asks for the seats that its address had before the disk was lost; peer "
-                        : "asks for the plan of the cluster that took it in; peer ";
-                later(List.of(what + address + " answers: " + refusal));
+                        ? "waiting to replace the node that had this address before the disk was lost; peer "
+                        : "waiting for the topology of the cluster that admitted this node; peer ";
+                later(List.of(what + address + " replies: " + refusal));
             }
         });
     }
@@ -328,26 +337,26 @@ public final class BootstrapProtocol implements AutoCloseable {
      */
     private String adoptTopology(StoredIdentity me, ReplaceReply reply) {
         if (!reply.getAccepted()) {
-            return reply.getRefusal().isEmpty() ? "no" : reply.getRefusal();
+            return reply.getRefusal().isEmpty() ? "(refused without a reason)" : reply.getRefusal();
         }
         ClusterPlan plan;
         try {
             plan = TopologyMapper.fromWire(reply.getPlan());
         } catch (IllegalArgumentException e) {
-            return "a malformed plan: " + e.getMessage();
+            return "a malformed topology: " + e.getMessage();
         }
         List<String> differences = terms.differences(ImmutableSettings.of(plan));
         if (!differences.isEmpty()) {
             return String.join("; ", differences);
         }
         if (!plan.nodes().contains(terms.self().entry(me.nodeId()))) {
-            return "its plan does not name this node yet";
+            return "its topology does not contain this node yet";
         }
         if (identity.stage() == BootstrapStage.BLANK) {
             identity.replace(plan);
             log.atInfo()
                     .addKeyValue("cluster", plan.clusterId())
-                    .log(joining == null ? "takes the seats of the node that was here" : "joins the cluster");
+                    .log(joining == null ? "Replacing the previous node at this address" : "Joining the cluster");
         }
         return "";
     }
@@ -355,13 +364,15 @@ public final class BootstrapProtocol implements AutoCloseable {
     private void later(List<String> why) {
         idleRounds = why.equals(reasons) ? idleRounds + 1 : 0;
         if (idleRounds == 0) {
-            log.atInfo().addKeyValue("reasons", why).log("not in a cluster yet");
+            log.atInfo().addKeyValue("reasons", why).log("This node is not in a cluster yet");
         }
         reasons = List.copyOf(why);
         thread.after(interval.toMillis() * Math.min(SLOWEST, 1 + idleRounds / 10), this::retry);
     }
 
-    /** Asks all of them, and goes on when each answered or failed. */
+    /**
+     * Calls all addresses in parallel, and continues on the protocol's thread when every call has returned or failed.
+     */
     private <T> void gather(
             List<String> addresses,
             Function<String, CompletableFuture<T>> call,
@@ -380,7 +391,7 @@ public final class BootstrapProtocol implements AutoCloseable {
         }
     }
 
-    /** What fails here is this node, not a peer: it must not go on. */
+    /** Runs one step of the protocol. An exception is a local failure, not a peer's, so it ends the protocol. */
     private void attempt(Runnable step) {
         try {
             step.run();

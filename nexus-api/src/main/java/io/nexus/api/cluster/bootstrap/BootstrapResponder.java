@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node says to peers that found a cluster: who it is, and whether it accepts their plan. Any thread; acceptance
- * is decided on the founding thread.
+ * Handles the bootstrap calls of peers: Hello, which asks for this node's identity and state, and Found, which proposes
+ * an initial topology. Thread-safe; a proposal is decided on the disk thread.
  */
 public final class BootstrapResponder {
     private static final Logger log = LoggerFactory.getLogger(BootstrapResponder.class);
@@ -59,7 +59,7 @@ public final class BootstrapResponder {
                 .build();
     }
 
-    /** Completes when the acceptance is on disk. */
+    /** Handles a proposed topology. If this node accepts it, the future completes after the topology is on disk. */
     public CompletableFuture<FoundReply> found(FoundRequest request) {
         CompletableFuture<FoundReply> reply = new CompletableFuture<>();
         boolean running = thread.run(() -> {
@@ -80,21 +80,21 @@ public final class BootstrapResponder {
         try {
             offered = TopologyMapper.fromWire(request.getPlan());
         } catch (IllegalArgumentException e) {
-            return refused("the plan is malformed: " + e.getMessage());
+            return refused("the topology is malformed: " + e.getMessage());
         }
         if (offered.nodes().isEmpty()) {
-            return refused("the plan is empty");
+            return refused("the topology has no nodes");
         }
         String refusal = rules.refusal(identity.stored(), offered, request.getPeersList());
         if (refusal != null) {
             complain(
                     InitialTopology.founder(offered).peerAddr(),
-                    "refuses the plan of cluster " + offered.clusterId() + ": " + refusal);
+                    "this node refuses the initial topology of cluster " + offered.clusterId() + ": " + refusal);
             return refused(refusal);
         }
         if (identity.stage() == BootstrapStage.BLANK) {
             identity.accept(offered);
-            log.atInfo().addKeyValue("cluster", offered.clusterId()).log("accepted the founder's plan");
+            log.atInfo().addKeyValue("cluster", offered.clusterId()).log("Accepted the initial topology");
         }
         return FoundReply.newBuilder().setAccepted(true).build();
     }
@@ -103,7 +103,10 @@ public final class BootstrapResponder {
         return FoundReply.newBuilder().setRefusal(refusal).build();
     }
 
-    /** A node with another list may not be on ours, so that only its Hello tells us of it. */
+    /**
+     * Records a mismatch of peer lists. The sender may be missing from this node's list, so its Hello may be the only
+     * sign of it.
+     */
     private void noteList(HelloRequest request) {
         String address = request.getFrom().getPeerAddr();
         if (!terms.peers().all().equals(request.getPeersList())) {
@@ -120,7 +123,7 @@ public final class BootstrapResponder {
         }
     }
 
-    /** What was wrong with what peers asked lately. */
+    /** Returns the problems found in peers' requests during the last ten seconds. */
     List<String> complaints() {
         long now = System.nanoTime();
         return complaints.values().stream()

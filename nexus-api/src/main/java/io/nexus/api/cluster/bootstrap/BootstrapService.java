@@ -21,8 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * How this node gets into its cluster, and the service by which others do: the first part of this package to start,
- * before the node knows any plan. The peer port must serve {@link #service} when {@link #start} is called.
+ * Wires together everything that a node needs before it is in a cluster: the {@link BootstrapProtocol}, the checks for
+ * rolled-back disks and address changes, and their gRPC services. It starts before the node knows a topology. The peer
+ * port must be serving {@link #service} when {@link #start} is called.
  */
 public final class BootstrapService implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -37,16 +38,19 @@ public final class BootstrapService implements AutoCloseable {
     private final AddressEndpoint addressEndpoint;
     private final AddressChangeGate addressGate;
 
-    /** @param marks of this node's disk */
+    /**
+     * @param marks the marks of this node's disk
+     */
     public BootstrapService(NodeIdentity identity, BootstrapConfig terms, ClusterThreads threads, DiskMarks marks) {
         this(identity, terms, threads, marks, INTERVAL);
     }
 
     /**
-     * A blank node joins the cluster that its order names instead of founding one. Before {@link #start}.
+     * Makes a blank node join the cluster named in the file, if the file exists, instead of bootstrapping one. Call
+     * before {@link #start}.
      *
-     * @param members of a segment by this node's configuration
-     * @param file that the order is kept in until it is carried out
+     * @param members the replication factor in this node's configuration
+     * @param file holds the join instruction, and is deleted once the node has joined
      */
     public void order(int members, JoinInstructionFile file) {
         file.read().ifPresent(order -> founding.order(new JoinClient(order, members, wire::join, file::delete)));
@@ -71,17 +75,17 @@ public final class BootstrapService implements AutoCloseable {
     }
 
     /**
-     * Asks the others, before this node takes part again, whether its disk is an old one. Before {@link #start}.
+     * Makes a restarting node check with its peers for rolled-back disks before it starts. Call before {@link #start}.
      *
-     * @param termsOnDisk the term of each group whose files are here, by segment; may block
+     * @param termsOnDisk reads the persisted term of each local Raft group, by segment; may block
      */
     public void guard(Supplier<Map<Integer, Long>> termsOnDisk) {
         founding.guard(new DiskRollbackCheck(marks, oldDisks, termsOnDisk));
     }
 
     /**
-     * Completes, on any thread, when a node that could not be asked before shows that this node's disk is an old one, or
-     * that most others' are: the process must stop at once.
+     * Completes, on any thread, if a peer that was unreachable at startup shows that this node's disk was rolled back,
+     * or if a majority of some Raft group has rolled-back disks. The process must then stop immediately.
      */
     public CompletableFuture<DataDirectoryException> outdated() {
         return endpoint.outdated();
@@ -96,7 +100,7 @@ public final class BootstrapService implements AutoCloseable {
         return addressEndpoint;
     }
 
-    /** Founds a cluster, takes lost seats, or remembers the plan of the last run, after any address change is accepted. */
+    /** Waits until any address change is accepted, then starts the {@link BootstrapProtocol}. */
     public void start() {
         var unused = addressGate.start().whenComplete((passed, failure) -> {
             if (failure == null) {
@@ -108,14 +112,14 @@ public final class BootstrapService implements AutoCloseable {
     }
 
     /**
-     * Completes with the plan when it is in force, on this package's disk thread: do not block there. Exceptionally if
-     * the disk fails: the node must stop then.
+     * Completes with the topology once it is committed. It completes on the disk thread, which dependent actions must
+     * not block. If it fails, for example because of a disk error, the node must stop.
      */
     public CompletableFuture<ClusterPlan> inForce() {
         return founding.inForce();
     }
 
-    /** Why this node is in no cluster yet, in sentences for the operator; empty when it is. */
+    /** Returns the reasons why this node is not in a cluster yet, for the operator; empty once it is. */
     public List<String> reasons() {
         List<String> waiting = addressGate.reasons();
         return waiting.isEmpty() ? founding.reasons() : waiting;
@@ -137,7 +141,7 @@ public final class BootstrapService implements AutoCloseable {
         return oldDisks;
     }
 
-    /** This node runs already, and must not go on. */
+    /** Demands that this node, which is already running, stop: completes {@link #outdated}. */
     public void refuse(DataDirectoryException why) {
         endpoint.outdated().complete(why);
     }

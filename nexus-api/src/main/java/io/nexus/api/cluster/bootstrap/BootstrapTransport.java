@@ -9,13 +9,17 @@ import io.nexus.api.peer.v1.ReplaceRequest;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks a node by its peer address, before there is a roster. Never blocks; a future completes on any thread, within
- * seconds, exceptionally if no answer came. A message may arrive late, or although the asker saw a failure.
+ * Calls a node by its peer address, before the caller knows a topology. Never blocks. A future completes within
+ * seconds, on any thread, and fails if no reply arrives. A request may be delivered late, even after its caller has
+ * seen a failure.
  */
 public interface BootstrapTransport {
+    /** Asks a node for its identity and bootstrap state. */
     CompletableFuture<HelloReply> hello(String address, HelloRequest request);
 
+    /** Proposes an initial topology to a node. */
     CompletableFuture<FoundReply> found(String address, FoundRequest request);
 
+    /** Fetches the topology if it contains the caller; otherwise asks to replace the node at the caller's address. */
     CompletableFuture<ReplaceReply> replace(String address, ReplaceRequest request);
 }

@@ -12,7 +12,10 @@ import io.nexus.statemachine.model.ClusterPlan;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lets only nodes of the same cluster call the peer port, but for the calls by which a node gets into one. */
+/**
+ * Rejects calls to the peer port that do not carry this node's cluster id. The bootstrap calls are exempt, because
+ * their callers may not belong to a cluster yet.
+ */
 final class ClusterIdInterceptor implements ServerInterceptor {
     private static final Set<String> OPEN = Set.of(
             ClusterPeerServiceGrpc.getHelloMethod().getFullMethodName(),
@@ -41,7 +44,7 @@ final class ClusterIdInterceptor implements ServerInterceptor {
     private @Nullable Status refusal(@Nullable String theirs) {
         ClusterPlan plan = identity.plan();
         if (plan == null) {
-            return Status.UNAVAILABLE.withDescription("this node belongs to no cluster yet");
+            return Status.UNAVAILABLE.withDescription("this node has not joined a cluster yet");
         }
         return plan.clusterId().equals(theirs)
                 ? null

@@ -27,7 +27,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What other nodes may ask. Never blocks the calling thread. */
+/**
+ * Implements the gRPC service for bootstrap, node replacement and heartbeats, and checks the disk marks that Hello and
+ * heartbeat requests carry. Never blocks the calling thread.
+ *
+ * <p>A request's {@code told} field has the marks that the caller last received from its peers. If this node's disk
+ * lacks its own mark, the disk was rolled back. With {@code asks} set, this node only reports that in {@code forgot};
+ * without it, this node must stop.
+ */
 public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPeerServiceImplBase {
     private final BootstrapResponder founding;
     private final DiskMarks marks;
@@ -39,7 +46,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
         this.marks = marks;
     }
 
-    /** What can be answered once this node runs in a cluster. */
+    /** The handlers that exist only once this node runs in a cluster. */
     public record Running(
             HeartbeatResponder heartbeats, NodeReplacementHandler handover, FailureDetector watch, Peers peers) {
         /** Adds the addresses at which this node dials the sender, for the sender's {@link AddressAnnouncer}. */
@@ -53,6 +60,9 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
             return reply;
         }
 
+        /**
+         * Adds the terms that the caller reported in earlier heartbeats, for the caller's {@link DiskRollbackCheck}.
+         */
         HelloReply remember(String asker, HelloReply reply) {
             HelloReply.Builder more = reply.toBuilder();
             watch.termsTold(asker)
@@ -66,12 +76,15 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
         running = parts;
     }
 
-    /** Completes when this node must stop, because somebody remembers more of its disk than is on it. */
+    /** Completes when this node must stop, for example because a peer knows a mark that this node's disk lacks. */
     CompletableFuture<DataDirectoryException> outdated() {
         return outdated;
     }
 
-    /** A node with an old disk says nothing more: the others must not forget what they know of the newer one. */
+    /**
+     * Fails the call and demands a stop. A node with a rolled-back disk must not reply, because its marks would
+     * overwrite the peer's evidence of the newer disk.
+     */
     private void stop(String asker, DiskMark lost, StreamObserver<?> observer) {
         observer.onError(Status.FAILED_PRECONDITION
                 .withDescription("this node runs on an old copy of its disk")
@@ -79,7 +92,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
         outdated.complete(DiskRollbackCheck.refused(marks, lost, asker));
     }
 
-    /** The mark that this node's disk should know and does not. */
+    /** Returns a mark that this node sent earlier and that its disk now lacks. */
     private Optional<DiskMark> lost(Collection<DiskMark> told) {
         return told.stream().filter(marks::forgot).findFirst();
     }

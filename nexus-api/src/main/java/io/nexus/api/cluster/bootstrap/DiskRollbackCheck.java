@@ -17,26 +17,33 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds out whether this node's disk is older than what it said when it ran the last time: a copy of the disk that was put
- * back. Such a member forgot votes of terms that it took part in, and could elect two leaders, and entries that it had
- * confirmed. The others remember the marks of each node's disk, see {@link DiskMarks}, and the terms that it told: they
- * are on disk before a member acts on them, and tell when only the groups' files are old.
+ * Detects at startup that this node's disk, or a peer's, was rolled back to an earlier copy. Raft requires a server's
+ * current term, vote and log to survive a restart. A rolled-back replica could vote twice in a term, which allows two
+ * leaders, and could lack entries that it has acknowledged, which can lose committed entries.
  *
- * @param onDisk the term of each group whose files are here, by segment; may block
+ * <p>Peers supply two kinds of evidence in their Hello replies. One is the latest {@link DiskMarks mark} that they
+ * received from this node. The other is the terms that this node reported to them. Raft persists a term before acting
+ * on it, so a lower term on disk reveals a rollback even if only the Raft files were restored.
+ *
+ * @param onDisk reads the persisted term of each local Raft group, by segment; may block
  */
 record DiskRollbackCheck(DiskMarks marks, RolledBackPeers old, Supplier<Map<Integer, Long>> onDisk) {
 
-    /** The same with what the others told of their disks: they run already, and one of them may have an old one. */
+    /**
+     * Adds the marks that this node has from its peers, so that each peer reports whether its own disk was rolled back.
+     */
     HelloRequest ask(HelloRequest hello) {
         return hello.toBuilder().addAllTold(marks.toldByAll()).setAsks(true).build();
     }
 
-    /** The same for those who must stop because of it. */
+    /** Like {@link #ask}, but a receiver with a rolled-back disk must stop. */
     HelloRequest accuse(HelloRequest hello) {
         return ask(hello).toBuilder().setAsks(false).build();
     }
 
-    /** Why this node must not start, be it for its own disk or for those of the others. */
+    /**
+     * Returns the reason why this node must not start: its own disk was rolled back, or a Raft group's majority was.
+     */
     Optional<DataDirectoryException> judge(Map<String, Answer<HelloReply>> heard, ClusterPlan plan) {
         List<HelloReply> replies = heard.values().stream()
                 .flatMap(answer -> Stream.ofNullable(answer.reply()))
@@ -45,7 +52,7 @@ record DiskRollbackCheck(DiskMarks marks, RolledBackPeers old, Supplier<Map<Inte
         return judge(replies).or(() -> old.outnumber(plan));
     }
 
-    /** The addresses of those whose disks are old. */
+    /** Returns the addresses of the peers that reported a rolled-back disk. */
     List<String> forgetful(Map<String, Answer<HelloReply>> heard) {
         return heard.entrySet().stream()
                 .filter(answer -> Stream.ofNullable(answer.getValue().reply()).anyMatch(HelloReply::getForgot))
@@ -53,7 +60,7 @@ record DiskRollbackCheck(DiskMarks marks, RolledBackPeers old, Supplier<Map<Inte
                 .toList();
     }
 
-    /** Why this node's disk is an old one; empty if nothing speaks for it, or nobody remembers. */
+    /** Returns the evidence that this node's disk was rolled back; empty if no reply contains any. */
     Optional<DataDirectoryException> judge(Collection<HelloReply> replies) {
         for (HelloReply reply : replies) {
             if (marks.forgot(reply.getTold())) {
@@ -70,30 +77,32 @@ record DiskRollbackCheck(DiskMarks marks, RolledBackPeers old, Supplier<Map<Inte
             for (HeardTerm heard : reply.getHeardList()) {
                 Long here = terms.get(heard.getSegment());
                 if (here != null && here < heard.getTerm()) {
-                    return Optional.of(refused("in segment " + heard.getSegment() + " it had told "
-                            + reply.getNode().getName() + " of term "
-                            + heard.getTerm() + ", and its disk knows term " + here
-                            + " only"));
+                    return Optional.of(refused("this node reported term " + heard.getTerm() + " of segment "
+                            + heard.getSegment() + " to node " + reply.getNode().getName()
+                            + ", but its disk has only term " + here));
                 }
             }
         }
         return Optional.empty();
     }
 
-    /** @param by who remembers the mark, which this disk does not know */
+    /**
+     * @param by the peer that holds the mark which this disk lacks
+     */
     static DataDirectoryException refused(DiskMarks marks, DiskMark told, String by) {
         DiskMark last = marks.last();
-        return refused("it had told " + by + " of mark " + told.getCount() + " of its run " + told.getRun()
-                + ", and its disk does not know that one: it ends with mark " + last.getCount() + " of run "
-                + last.getRun());
+        return refused("node " + by + " received disk mark " + told.getCount() + " of run " + told.getRun()
+                + " from this node, but the disk lacks that mark and ends with mark " + last.getCount() + " of run "
+                + last.getRun() + last.getRun());
     }
 
     private static DataDirectoryException refused(String evidence) {
-        return new DataDirectoryException("The data directory is older than this node: " + evidence
-                + ". It was restored from an old copy, and forgot how it voted and what it had confirmed. If the other"
-                + " nodes serve without it, empty the data directory, with the other nodes in cluster.peers, and the node"
-                + " takes its seats as a new one. Never empty more than one node at a time; if others are refused too,"
-                + " read \"Rolled-back disks\" in docs/operations/disaster-recovery.md first. If the node has moved to another"
-                + " address with a copy of this directory, do not start it here again.");
+        return new DataDirectoryException("The data directory was rolled back: " + evidence
+                + ". It was restored from an old copy and may lack Raft votes and acknowledged log entries."
+                + " If the other nodes are serving without this one, list them in cluster.peers and empty the"
+                + " data directory; the node then rejoins as its own replacement. Never empty more than one"
+                + " node at a time. If other nodes are refused too, read \"Rolled-back disks\" in"
+                + " docs/operations/disaster-recovery.md first. If the node has moved to another address with"
+                + " a copy of this directory, do not start it here again.");
     }
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** One channel for each address asked; open until this object is closed. */
+/** Makes bootstrap calls over gRPC. It keeps one channel per called address until it is closed. */
 final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable {
     private static final Duration HELLO = Duration.ofSeconds(1);
     private static final Duration FOUND = Duration.ofSeconds(5);
@@ -50,7 +50,7 @@ final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable 
         return UnaryCall.of(observer -> stub(address, REPLACE).replace(request, observer));
     }
 
-    /** Asks at the port of the public API. */
+    /** Sends a join request to a node's public gRPC port. */
     CompletableFuture<JoinResponse> join(String grpcAddress, JoinRequest request) {
         return UnaryCall.of(observer -> ClusterServiceGrpc.newStub(channel(grpcAddress))
                 .withDeadlineAfter(JOIN.toMillis(), TimeUnit.MILLISECONDS)

@@ -9,11 +9,13 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** The first plan of a cluster. */
+/** Creates the first topology of a cluster, with replicas assigned by the hash ring. */
 public final class InitialTopology {
     private InitialTopology() {}
 
-    /** @param nodes all that found the cluster, in any order */
+    /**
+     * @param nodes all initial nodes, in any order
+     */
     public static ClusterPlan draw(BootstrapConfig terms, Collection<NodeEntry> nodes, String clusterId) {
         ImmutableSettings settings = terms.settings();
         List<NodeEntry> roster =
@@ -33,7 +35,10 @@ public final class InitialTopology {
                 RingPlanner.seats(ring, settings.segmentCount(), terms.members()));
     }
 
-    /** The node that drew the plan, and alone offers it. */
+    /**
+     * Returns the node with the lowest peer address, which creates the initial topology and is the only one to propose
+     * it.
+     */
     static NodeEntry founder(ClusterPlan plan) {
         return plan.nodes().stream()
                 .min(Comparator.comparing(NodeEntry::peerAddr))

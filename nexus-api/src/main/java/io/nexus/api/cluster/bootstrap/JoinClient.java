@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 
 /**
- * How a blank node with an order asks to be taken in; the rounds are {@link BootstrapProtocol}'s. Confined to the founding
- * thread.
+ * Asks a running cluster to admit this blank node, using a join token. {@link BootstrapProtocol} drives the retries.
+ * Confined to the disk thread.
  */
 final class JoinClient {
     private static final Set<Status.Code> FINAL = Set.of(
@@ -35,9 +35,9 @@ final class JoinClient {
     private List<String> peers = List.of();
 
     /**
-     * @param members of a segment by this node's configuration
-     * @param wire asks a node by its gRPC address
-     * @param done called when this node belongs to the cluster
+     * @param members the replication factor in this node's configuration
+     * @param wire sends a join request to a gRPC address
+     * @param done called once this node belongs to the cluster
      */
     JoinClient(
             JoinInstruction order,
@@ -78,17 +78,17 @@ final class JoinClient {
         peers = List.copyOf(response.getPeersList());
     }
 
-    /** Nodes that can tell the plan; empty before this node was admitted. */
+    /** Returns the peer addresses from which the topology can be fetched; empty until this node is admitted. */
     List<String> peers() {
         return peers;
     }
 
-    /** The plan names this node, which has written that down. */
+    /** Called once this node has stored a topology that contains it. */
     void complete() {
         done.run();
     }
 
-    /** Why it is of no use to ask again; empty if it may be. */
+    /** Returns the error text if the failure is permanent; empty if a retry may succeed. */
     static Optional<String> refusal(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

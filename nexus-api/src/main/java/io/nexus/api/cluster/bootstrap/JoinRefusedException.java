@@ -1,6 +1,6 @@
 package io.nexus.api.cluster.bootstrap;
 
-/** The cluster does not take this node in; asking again would not help. */
+/** Thrown when the cluster refuses to admit this node and a retry would not help. */
 public final class JoinRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

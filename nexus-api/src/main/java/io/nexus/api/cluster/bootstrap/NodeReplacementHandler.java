@@ -26,15 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the seats of a node that lost its disk to the new node at its address. Any node of the cluster does so when
- * asked; the meta group decides.
+ * Transfers the replica assignments of a node that lost its disk to the new node at the same address. Any node can
+ * handle the request; the meta group decides it.
  *
- * <p>The old node must be gone: it does not answer this node's heartbeats, and at its address answers the one that asks
- * (it is asked back). Asking again is harmless: the command has one id for each pair of nodes, and once the roster has
- * the new node its plan is the answer. That the old node's votes and log are lost is no danger to the groups: its seats
- * go to an empty member with another id by a change of membership, which needs a majority of the others.
+ * <p>The old node must be gone: it must not be answering this node's heartbeats, and a Hello to its address must reach
+ * the blank requester. The request is idempotent. The command id is derived from the two node ids, and once the
+ * topology contains the new node, the reply is simply that topology.
  *
- * <p>Threads: any; never blocks.
+ * <p>Losing the old node's votes and log does not endanger Raft's safety. The new node has a different id and enters
+ * each Raft group as an empty replica through a configuration change, which needs a majority without the old node.
+ *
+ * <p>Thread-safe and non-blocking.
  */
 public final class NodeReplacementHandler {
     private static final Logger log = LoggerFactory.getLogger(NodeReplacementHandler.class);
@@ -78,7 +80,7 @@ public final class NodeReplacementHandler {
                 .findFirst();
         if (old.isEmpty()) {
             return refused("cluster " + plan.clusterId() + " has no node at " + node.peerAddr()
-                    + ": a new node joins with a token (nexus join)");
+                    + ": add a new node with a join token and `nexus join`");
         }
         String oldId = old.get().nodeId();
         if (oldId.equals(self.selfId()) || watch.liveness(oldId).state() == State.UP) {
@@ -91,7 +93,7 @@ public final class NodeReplacementHandler {
         return wire.hello(node.peerAddr(), hello)
                 .thenCompose(reply -> isBlank(reply, node)
                         ? decide(oldId, node)
-                        : refused("another node than the one that asks answers at " + node.peerAddr()))
+                        : refused("a node other than the requester answers at " + node.peerAddr()))
                 .exceptionally(failure -> refusal(RpcFailureText.text(failure)));
     }
 
@@ -103,7 +105,7 @@ public final class NodeReplacementHandler {
         log.atInfo()
                 .addKeyValue("lost", oldId)
                 .addKeyValue("node", node.nodeId())
-                .log("replacing a node");
+                .log("Replacing a node that lost its disk");
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DECIDE_SECONDS);
         return router.submit(
                         META_SEGMENT,
@@ -113,11 +115,14 @@ public final class NodeReplacementHandler {
                 .thenApply(NodeReplacementHandler::decided);
     }
 
-    /** The plan comes with the meta group's stream; the node asks again until it is here. */
+    /**
+     * Refuses even on success: the new topology arrives with the meta group's change sets, and the requester retries
+     * until this node has it.
+     */
     private static ReplaceReply decided(CommandResult decided) {
         return decided.outcome() instanceof Outcome.Rejected rejected
                 ? refusal(rejected.detail())
-                : refusal("the seats are given to this node; their plan is on its way");
+                : refusal("the replacement is recorded, and the new topology is on its way");
     }
 
     private static CompletableFuture<ReplaceReply> refused(String why) {

@@ -20,13 +20,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The gRPC server of the peer port, with the settings that {@link PeerChannels} expect. */
+/** The gRPC server on the peer port. Its keepalive and size limits match the channels of {@link PeerChannels}. */
 public final class PeerServer implements AutoCloseable {
     private static final long PING_MIN_SECONDS = 5;
     private static final int WINDOW_BYTES = 4 << 20;
     private static final int MESSAGE_BYTES = 8 << 20;
     private static final long DRAIN_SECONDS = 2;
-    /** Streams that carry each allocation, and whose services never block: served where their messages arrive. */
+    /**
+     * Streams on the path of every allocation. Their handlers never block, so they run directly on the Netty event
+     * loop.
+     */
     private static final Set<MethodDescriptor<?, ?>> PROMPT =
             Set.of(ForwardServiceGrpc.getForwardMethod(), FeedServiceGrpc.getTailMethod());
 
@@ -34,10 +37,10 @@ public final class PeerServer implements AutoCloseable {
     private final MutableHandlerRegistry later = new MutableHandlerRegistry();
 
     /**
-     * A server that is not started yet.
+     * Creates the server without starting it.
      *
-     * @param listen port 0 takes a free one
-     * @param executor runs the services that may block; not closed by this object
+     * @param listen the address to bind; port 0 selects a free port
+     * @param executor runs the services that may block; this object does not close it
      */
     public PeerServer(
             InetSocketAddress listen, NodeIdentity identity, List<BindableService> services, Executor executor) {
@@ -57,15 +60,15 @@ public final class PeerServer implements AutoCloseable {
     }
 
     /**
-     * Opens the port.
+     * Binds the port.
      *
-     * @throws IOException if the address is taken
+     * @throws IOException if the address is in use
      */
     public void start() throws IOException {
         server.start();
     }
 
-    /** Serves one more from now on: what a node can offer only once it is in a cluster. */
+    /** Adds a service to the running server. Most services exist only once the node is in a cluster. */
     public void add(BindableService service) {
         later.addService(service);
     }
@@ -81,7 +84,7 @@ public final class PeerServer implements AutoCloseable {
         }
     }
 
-    /** Ends all calls at once, as a dying process does. */
+    /** Cancels all calls immediately, as a crash would. */
     public void cut() {
         server.shutdownNow();
         try {
@@ -91,7 +94,7 @@ public final class PeerServer implements AutoCloseable {
         }
     }
 
-    /** Refuses new calls, gives running ones two seconds, then cuts them. Blocks so long. */
+    /** Rejects new calls, blocks for up to two seconds while calls in flight finish, then cancels the rest. */
     @Override
     public void close() {
         server.shutdown();

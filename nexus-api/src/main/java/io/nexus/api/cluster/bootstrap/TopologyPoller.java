@@ -19,11 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the other nodes for the plan while this node's member of the meta group has no leader. Its seat may have gone to
- * another node while it was away: then nobody tells it anything, and the group's leader may be a node that its old plan
- * does not name, so that the two never speak. Every node tells the plan to whoever is in it.
+ * Polls peers for the topology while this node's replica of the meta group has no leader. The replica may have been
+ * reassigned while the node was down. It then receives no log entries, and the current leader may be missing from the
+ * node's outdated topology, so the two would never communicate. Any peer returns its topology to a node that is listed
+ * in it.
  *
- * <p>Called on the disk executor; never blocks.
+ * <p>Runs on the disk thread and never blocks.
  */
 public final class TopologyPoller {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -63,7 +64,7 @@ public final class TopologyPoller {
         }
     }
 
-    /** One of those that answer, each time another one; who knows nothing newer changes nothing. */
+    /** Asks one reachable peer, a different one each time. A topology that is not newer is ignored. */
     private void ask(ClusterPlan plan) {
         List<NodeEntry> others = plan.nodes().stream()
                 .filter(node -> !node.nodeId().equals(self.selfId()))

@@ -16,28 +16,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one node's wrong wall clock out of the leases. Each answered heartbeat tells another node's wall clock, which
- * is carried on by this node's monotonic clock: so a jump of this node's own shows at its next stamp, not at the next
- * heartbeat. While this node's clock is within {@code max} of the median of all, it is used; else the median is, and
- * that is said in status and metrics. Leadership is not given away: the others would have to be trusted with the time
- * all the same, and a node that cannot be is still as good as any at everything else.
+ * Derives the cluster's wall time, so that one node's wrong wall clock cannot affect leases. Every heartbeat reply
+ * carries the peer's wall clock, and this class extrapolates each reading with the local monotonic clock. A step of the
+ * local wall clock is therefore detected at the next timestamp, without waiting for a heartbeat.
  *
- * <p>Of an even number of clocks the earlier of the two in the middle counts: two nodes cannot tell which of them is
- * wrong, and by the earlier clock no lease ends too soon. A majority of clocks that are wrong alike is not noticed
- * here: {@link LeaseClock}, which slews towards this time, keeps their steps out of the log.
+ * <p>The local wall clock is used while it is within {@code max} of the median of all clocks. Otherwise the median is
+ * used, and status and metrics report the correction. The node keeps its leaderships: transferring them would rely on
+ * the peers' clocks just the same, and a wrong clock impairs nothing else.
  *
- * <p>After the start nothing is stamped until a majority of the roster's clocks is known, for {@value #GRACE_SECONDS}
- * seconds from the first heartbeat at most: a node that is elected and not heard of by heartbeat would otherwise stop its
- * segments for good.
+ * <p>With an even number of clocks, the lower median is used. Two nodes cannot tell which of them is wrong, and the
+ * earlier clock never ends a lease too soon. This class cannot detect a majority of clocks with the same error.
+ * {@link LeaseClock}, which only slews towards this time, keeps their steps out of the log.
  *
- * <p>Thread-safe, never blocks.
+ * <p>After startup, no time is available until the clocks of a majority of the nodes are known, or until
+ * {@value #GRACE_SECONDS} seconds after the first heartbeat. Without that limit, a node that wins an election but gets
+ * no heartbeat replies would block its segments forever.
+ *
+ * <p>Thread-safe and non-blocking.
  */
 public final class ClockGuard {
     private static final Logger log = LoggerFactory.getLogger(ClockGuard.class);
     private static final long GRACE_SECONDS = 3;
     /**
-     * An answer that took longer says little, because the other clock was read at some moment in between: it is taken
-     * only from a node that was not heard of yet.
+     * A slower reply gives an imprecise reading, because the peer read its clock at an unknown point of the round trip.
+     * Such a reading is used only if there is no earlier one from that peer.
      */
     private static final long ROUND_TRIP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -47,14 +49,14 @@ public final class ClockGuard {
     private final Map<String, Heard> heard = new ConcurrentHashMap<>();
     private final AtomicReference<State> shown = new AtomicReference<>(State.AGREES);
     private volatile int others;
-    /** When the first heartbeat was sent; null: nobody was asked for his time yet. */
+    /** The time of the first round of heartbeats; null before it. */
     private volatile @Nullable Long askedNanos;
 
     /**
-     * When a clock is wrong.
+     * Limits on the offset between the local clock and the median.
      *
-     * @param warn off the median by more: said in status
-     * @param max off the median by more: not used for stamps; not less than {@code warn}
+     * @param warn a larger offset produces a status warning
+     * @param max with a larger offset the median replaces the local clock; at least {@code warn}
      */
     public record Settings(Duration warn, Duration max) {
         public static final Settings DEFAULT = new Settings(Duration.ofMillis(500), Duration.ofSeconds(2));
@@ -66,7 +68,7 @@ public final class ClockGuard {
         CORRECTED
     }
 
-    /** Another node's wall clock at a moment of this node's monotonic clock. */
+    /** A peer's wall clock at one instant of the local monotonic clock. */
     private record Heard(long wallMillis, long atNanos) {
         long at(long nowNanos) {
             return wallMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - atNanos);
@@ -80,12 +82,12 @@ public final class ClockGuard {
         this.settings = settings;
     }
 
-    /** This node's wall clock as it is, for others to compare. */
+    /** Returns the uncorrected local wall clock, which peers compare with theirs. */
     long wallMillis() {
         return wall.millis();
     }
 
-    /** The other nodes of the roster, which are asked now; forgets the clocks of all that are not in it. */
+    /** Sets the peers before a round of heartbeats, and discards the readings of all other nodes. */
     void watch(Collection<String> nodeIds) {
         heard.keySet().retainAll(nodeIds);
         others = nodeIds.size();
@@ -95,9 +97,9 @@ public final class ClockGuard {
     }
 
     /**
-     * A node answered.
+     * Records the wall clock in a heartbeat reply.
      *
-     * @param wallMillis its wall clock, read between sending and receiving; 0: it did not say
+     * @param wallMillis the peer's wall clock, read between sending and receiving; 0 if not reported
      */
     void heard(String nodeId, long wallMillis, long sentNanos, long receivedNanos) {
         long roundTrip = receivedNanos - sentNanos;
@@ -118,18 +120,18 @@ public final class ClockGuard {
         return OptionalLong.of(Math.abs(own - median) <= settings.max.toMillis() ? own : median);
     }
 
-    /** This node's clock minus the median, in milliseconds; 0 while no other clock is known. */
+    /** Returns the local clock minus the median, in milliseconds; 0 while no other clock is known. */
     public long offsetMillis() {
         long own = wall.millis();
         return own - median(own, nanos.getAsLong());
     }
 
-    /** True while the median is used instead of this node's clock. */
+    /** Returns whether the median is being used instead of the local clock. */
     public boolean corrected() {
         return state(offsetMillis()) == State.CORRECTED;
     }
 
-    /** A sentence for the operator if this node's clock is off. */
+    /** Returns a warning for the operator if the local clock is too far from the median. */
     public Optional<String> warning() {
         long offset = offsetMillis();
         State state = state(offset);
@@ -137,10 +139,11 @@ public final class ClockGuard {
             return Optional.empty();
         }
         String used = state == State.CORRECTED
-                ? "leases are stamped by the median instead"
-                : "more than " + settings.max.toMillis() + " ms would not be used for leases";
+                ? "leases use the median instead"
+                : "beyond " + settings.max.toMillis() + " ms, leases use the median instead";
         return Optional.of("this node's clock is " + Math.abs(offset) + " ms " + (offset > 0 ? "ahead of" : "behind")
-                + " the median of the cluster's clocks (" + heard.size() + " others known): synchronise it; " + used);
+                + " the median of the cluster's clocks (" + heard.size() + " other clocks known): synchronize it; "
+                + used);
     }
 
     private boolean comparable(long now) {
@@ -181,7 +184,7 @@ public final class ClockGuard {
             log.atWarn()
                     .addKeyValue("offsetMillis", offset)
                     .addKeyValue("state", now)
-                    .log("this node's clock against the median of the cluster's");
+                    .log("The local clock's offset from the cluster median crossed a limit");
         }
     }
 }

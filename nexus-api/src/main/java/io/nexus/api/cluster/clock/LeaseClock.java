@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaseClock implements TimestampSource {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseClock.class);
 
-    /** An older reading says little, because the peer's clock slews meanwhile. */
+    /** An older reading is ignored, because the peer's clock may have slewed since. */
     private static final long READING_TTL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** How long a starting node waits for the rest once a majority responded: one of them may have a lease clock. */
@@ -202,6 +202,6 @@ public final class LeaseClock implements TimestampSource {
             }
             warned = warning.isPresent();
         }
-        warning.ifPresentOrElse(LOG::warn, () -> LOG.info("The lease clock agrees with the wall clock again."));
+        warning.ifPresentOrElse(LOG::warn, () -> LOG.info("The lease clock agrees with the wall clock again"));
     }
 }

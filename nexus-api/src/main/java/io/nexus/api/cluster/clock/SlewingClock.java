@@ -11,7 +11,7 @@ final class SlewingClock {
     /** A large offset is ignored for this long, so that a step that is soon undone has no effect at all. */
     static final Duration HOLD = Duration.ofMinutes(5);
 
-    /** The clock runs at most so much faster than real time, which bounds how early a lease can end. */
+    /** The maximum rate above real time, which bounds how early a lease can end. */
     private static final long SLEW_PERCENT = 1;
 
     /**

@@ -12,11 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Asks in each heartbeat whether the receiver's disk knows what it told, and remembers what it answers. Who has an old
- * disk is told to stop a moment later, when the others had the time to answer too, see {@link RolledBackPeers}.
+ * Adds rollback detection to heartbeats. Each request carries the receiver's latest known {@link DiskMarks mark}, and
+ * each reply carries its new one. A peer whose disk lacks the mark is told to stop after a short delay. The delay lets
+ * the other peers reply first, because {@link RolledBackPeers} may decide that this node must stop instead.
  *
- * @param later runs a task after that moment
- * @param refused hears that this node must stop instead
+ * @param later runs a task after that delay
+ * @param refused called if this node must stop
  */
 public record DiskMarkTransport(
         HeartbeatTransport wire,
@@ -34,7 +35,7 @@ public record DiskMarkTransport(
             old.answered(nodeId, reply.getForgot());
             if (reply.getForgot()) {
                 later.execute(() -> accuse(nodeId, question));
-                throw new IllegalStateException("it runs on an old copy of its disk");
+                throw new IllegalStateException("the node runs on an old copy of its disk");
             }
             if (reply.getMark().getNodeId().equals(nodeId)) {
                 marks.heard(reply.getMark());
@@ -43,7 +44,10 @@ public record DiskMarkTransport(
         });
     }
 
-    /** The answer does not matter: if it got lost, the next heartbeat finds the same. */
+    /**
+     * Stops the peer or this node. The reply is ignored: if the request is lost, the next heartbeat detects the
+     * rollback again.
+     */
     private void accuse(String nodeId, HeartbeatRequest question) {
         old.outnumber(plan.get()).ifPresentOrElse(refused, () -> {
             var unused = wire.send(nodeId, question.toBuilder().setAsks(false).build());

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who answers heartbeats. Written on the cluster thread, read from any. */
+/**
+ * Classifies each peer as UP, SUSPECT or DOWN from its heartbeat replies, and keeps its latest report. Only the cluster
+ * thread writes; any thread may read.
+ */
 public final class FailureDetector implements PeerReports {
     private static final Logger log = LoggerFactory.getLogger(FailureDetector.class);
 
@@ -26,7 +29,9 @@ public final class FailureDetector implements PeerReports {
     private final UnaryOperator<String> names;
     private final Map<String, Watch> watches = new ConcurrentHashMap<>();
 
-    /** @param names what people call a node, by its id: for the log, where most lines have ids only */
+    /**
+     * @param names maps a node id to the node's name, for log messages
+     */
     public FailureDetector(HeartbeatSettings settings, LongSupplier nanos, UnaryOperator<String> names) {
         this.settings = settings;
         this.nanos = nanos;
@@ -34,10 +39,12 @@ public final class FailureDetector implements PeerReports {
     }
 
     /**
-     * @param earlier the report before the last one
-     * @param sinceNanos of the last answer, or of the first question if there was none
-     * @param trouble why the last heartbeat was not answered; empty if it was
-     * @param shown the state that was logged last
+     * The heartbeat history of one peer.
+     *
+     * @param earlier the report before the latest one
+     * @param sinceNanos the time of the latest reply, or of the first heartbeat if there has been no reply
+     * @param trouble the reason why the latest heartbeat failed; empty if it succeeded
+     * @param shown the state that was last logged
      */
     private record Watch(
             @Nullable PeerReport report,
@@ -47,7 +54,7 @@ public final class FailureDetector implements PeerReports {
             String trouble,
             State shown) {}
 
-    /** Keeps these nodes and forgets all others. */
+    /** Sets the peers to track and forgets all other nodes. */
     public void watch(Collection<String> nodeIds) {
         watches.keySet().retainAll(nodeIds);
         for (String nodeId : nodeIds) {
@@ -96,8 +103,9 @@ public final class FailureDetector implements PeerReports {
     }
 
     /**
-     * Terms of its groups that a node told twice, and so has on its disk: it may stop between raising a term and writing
-     * it down, but not for as long as from one heartbeat to the next.
+     * Returns, by segment, a term that the peer must have persisted: the lower of the terms in its last two reports.
+     * The latest report alone is not proof, because a node can crash between raising its term and persisting it. This
+     * method assumes that persisting takes less than one heartbeat interval.
      */
     public Map<Integer, Long> termsTold(String nodeId) {
         Watch watch = watches.get(nodeId);
@@ -116,7 +124,7 @@ public final class FailureDetector implements PeerReports {
         return terms;
     }
 
-    /** Why the last heartbeats were not answered; nothing for nodes that did. */
+    /** Returns the failure text of each peer whose latest heartbeat failed. */
     public List<String> troubles() {
         return watches.values().stream()
                 .map(Watch::trouble)
@@ -142,7 +150,7 @@ public final class FailureDetector implements PeerReports {
                 .addKeyValue("node", nodeId)
                 .addKeyValue("state", state)
                 .addKeyValue("because", watch.trouble)
-                .log("a node's state changed");
+                .log("A peer's state changed");
         return new Watch(watch.report, watch.earlier, watch.missed, watch.sinceNanos, watch.trouble, state);
     }
 }

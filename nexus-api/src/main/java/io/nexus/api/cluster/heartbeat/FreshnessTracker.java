@@ -11,19 +11,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How old this node's copy of a segment is at most, by this node's own monotonic clock alone.
+ * Computes an upper bound on the staleness of each local replica, using only the local monotonic clock.
  *
- * <p>A <em>head</em> says: everything that was acknowledged before a moment has a seq of at most so much. An owner can
- * say so of the moment from which it proved its leadership, because before that moment nobody else acknowledged
- * anything, and it applies before it acknowledges. The asker knows that its question was sent before the answer was
- * made, so the moment lies at or after its own sending time less the age of the proof. Once the copy's seq has reached
- * the head, the copy holds everything up to that moment: that is the bound. Without new heads it grows, as it should in
- * a partition. Of two clocks only this is asked: that they run about equally fast for half a second, the age of a proof.
+ * <p>A <em>head</em> states that every write acknowledged before time t has a sequence number of at most s. A leader
+ * can state this for the time t at which it confirmed its leadership: no later leader existed before t, and a leader
+ * applies an entry before acknowledging it. The leader sends s and the age of its confirmation in a heartbeat reply.
+ * The reply was created after the request was sent, so t is no earlier than the local send time minus that age, and
+ * this node uses that value for t.
  *
- * <p>Thread-safe; never blocks beyond the moment of another update.
+ * <p>Once the local replica reaches s, it contains every write acknowledged before t, so its staleness is at most the
+ * time since t. Without new heads, as in a partition, the bound keeps growing. The only assumption about clocks is that
+ * the two nodes' clocks run at about the same rate for the age of a confirmation, normally half a second.
+ *
+ * <p>Thread-safe. A call waits at most for a concurrent update of the same segment.
  */
 public final class FreshnessTracker {
-    /** While the copy is behind, so many heads are remembered; the oldest ones are reached first. */
+    /** The number of heads kept for a replica that is behind. The oldest are kept, because it reaches them first. */
     private static final int PENDING_MAX = 8;
 
     private final IntFunction<@Nullable Position> positions;
@@ -35,13 +38,19 @@ public final class FreshnessTracker {
         this.nanos = nanos;
     }
 
-    /** @param asOfNanos everything acknowledged before is at or below the seq */
+    /**
+     * Records a head.
+     *
+     * @param asOfNanos every write acknowledged before this time has a sequence number of at most {@code seq}
+     */
     public void observe(int segment, int incarnation, long seq, long asOfNanos) {
         Position position = positions.apply(segment);
         streams.computeIfAbsent(segment, number -> new Stream()).add(new Head(incarnation, seq, asOfNanos), position);
     }
 
-    /** This node proved that it led at that moment: what it has applied by now is everything acknowledged before. */
+    /**
+     * Records that this node was the leader at the given time, so it has applied every write acknowledged before then.
+     */
     public void proven(int segment, long asOfNanos) {
         Position position = positions.apply(segment);
         if (position != null) {
@@ -49,13 +58,13 @@ public final class FreshnessTracker {
         }
     }
 
-    /** In milliseconds, rounded up; -1 while no head was reached since this node started. */
+    /** Returns the bound in milliseconds, rounded up; -1 if the replica has reached no head since this node started. */
     public long stalenessMillis(int segment) {
         Stream stream = streams.get(segment);
         if (stream == null) {
             return -1;
         }
-        // The position first: a head that is added later can only be younger than it.
+        // Read the position before the clock and the heads: an older position can only make the bound larger.
         Position position = positions.apply(segment);
         return stream.millisBehind(position, nanos.getAsLong());
     }
@@ -65,7 +74,7 @@ public final class FreshnessTracker {
             return position != null && position.incarnation() == incarnation && position.seq() >= seq;
         }
 
-        /** Of a branch that was given up. */
+        /** Returns whether this head belongs to an incarnation that disaster recovery has superseded. */
         boolean overtakenBy(@Nullable Position position) {
             return position != null && position.incarnation() > incarnation;
         }

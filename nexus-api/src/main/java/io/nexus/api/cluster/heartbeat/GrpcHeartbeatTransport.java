@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Over the live channels; a node that does not answer is dialled again at once. */
+/**
+ * Sends heartbeats over the peers' low-latency channels, adding the cluster id and the sender's node id. After a
+ * failure it reconnects without backoff.
+ */
 public final class GrpcHeartbeatTransport implements HeartbeatTransport {
     private final PeerChannels channels;
     private final String clusterId;
@@ -27,7 +30,7 @@ public final class GrpcHeartbeatTransport implements HeartbeatTransport {
     public CompletableFuture<HeartbeatReply> send(String nodeId, HeartbeatRequest request) {
         Channel channel = channels.live(nodeId);
         if (channel == null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("not in the roster"));
+            return CompletableFuture.failedFuture(new IllegalStateException("the node is not a cluster member"));
         }
         HeartbeatRequest identified = request.toBuilder()
                 .setClusterId(clusterId)

@@ -19,11 +19,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What this node answers to a heartbeat: from memory, on the caller's thread. */
+/**
+ * Builds heartbeat replies: it confirms the sender's terms and reports this node's clocks and replicas. It reads only
+ * memory and runs on the caller's thread.
+ */
 public final class HeartbeatResponder {
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** Part of the peer protocol: nodes of every release parse this text in a refusal, so it must not change. */
     private static final String OUTCAST = " is not in the roster of plan version ";
+
     private static final Pattern OUTCAST_BY = Pattern.compile(OUTCAST + "(\\d+)");
 
     private final LocalState self;
@@ -45,7 +50,7 @@ public final class HeartbeatResponder {
         this.clock = clock;
     }
 
-    /** Why the sender gets no answer; null if it does. */
+    /** Returns the reason to refuse the heartbeat, or null if the sender is a member of this cluster. */
     public @Nullable String refusal(HeartbeatRequest request) {
         ClusterPlan plan = layout.current();
         if (!request.getClusterId().equals(plan.clusterId())) {
@@ -55,7 +60,10 @@ public final class HeartbeatResponder {
         return known ? null : "node " + request.getFrom() + OUTCAST + plan.version() + ": was it replaced or removed?";
     }
 
-    /** The version of the plan without the asker, if that is why it was refused; else 0. */
+    /**
+     * Parses a refusal. If the sender was refused as a non-member, returns the version of the refusing node's topology;
+     * otherwise 0.
+     */
     public static long outcastBy(String refusal) {
         Matcher words = OUTCAST_BY.matcher(refusal);
         return words.find() ? Long.parseLong(words.group(1)) : 0;
@@ -85,7 +93,7 @@ public final class HeartbeatResponder {
 
     private void report(int segment, String asker, HeartbeatReply.Builder reply) {
         GroupState state = self.groups().group(segment);
-        // The proof before the position: what was acknowledged before the proof's moment is in the position then.
+        // Read the confirmation first, so that the position includes every write acknowledged before the confirmation.
         QuorumLeadershipCheck.Proof proof = proofs.proof(segment);
         Position position = self.position(segment);
         if (state.hosted()) {

@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every other node of the roster, all the time: are you there, do you agree that I lead these groups, how far are
- * you? Each round is a proof of leadership too. Confined to the cluster thread.
+ * Sends a heartbeat to every peer at a fixed interval. The replies feed failure detection, the clocks, leader hints and
+ * staleness bounds. Each round also confirms this node's leadership of the Raft groups that it leads. These heartbeats
+ * are separate from Raft's AppendEntries. Confined to the cluster thread.
  */
 public final class HeartbeatSender {
     private final LocalState self;
@@ -30,7 +31,7 @@ public final class HeartbeatSender {
     private final EventThread thread;
     private final Sinks sinks;
 
-    /** Where the answers go. */
+    /** The components that consume heartbeat replies. */
     public record Sinks(
             QuorumLeadershipCheck proofs,
             FailureDetector watch,
@@ -83,7 +84,7 @@ public final class HeartbeatSender {
 
     private void answered(QuorumRound round, String node, @Nullable HeartbeatReply reply, @Nullable Throwable failure) {
         if (reply == null) {
-            sinks.watch.missed(node, failure == null ? "no answer" : RpcFailureText.text(failure));
+            sinks.watch.missed(node, failure == null ? "no reply" : RpcFailureText.text(failure));
             return;
         }
         if (!reply.getNodeId().equals(node)) {
@@ -95,7 +96,7 @@ public final class HeartbeatSender {
         sinks.clock.heard(node, reply.getWallMs(), reply.getLeaseClockMs(), round.sentNanos(), now);
         sinks.proofs.agreed(round, node, reply.getConfirmedList());
         for (Head head : reply.getHeadsList()) {
-            // The answer was made after the question: the clocks of the two nodes need not agree.
+            // The reply was created after the request was sent, so this bound holds without synchronized clocks.
             sinks.freshness.observe(
                     head.getSegment(),
                     head.getIncarnation(),

@@ -3,12 +3,12 @@ package io.nexus.api.cluster.heartbeat;
 import java.time.Duration;
 
 /**
- * How nodes watch each other.
+ * The timing of heartbeats and failure detection.
  *
- * @param interval between two heartbeats to a node
- * @param timeout of one heartbeat, and of a proof of leadership
- * @param suspectAfter so many missed in a row make a node SUSPECT
- * @param ttl not heard of for so long makes it DOWN
+ * @param interval the time between two heartbeats to a peer
+ * @param timeout the deadline of one heartbeat call, including those sent to confirm leadership
+ * @param suspectAfter the number of consecutive failed heartbeats after which a peer is SUSPECT
+ * @param ttl the time without a reply after which a peer is DOWN
  */
 public record HeartbeatSettings(Duration interval, Duration timeout, int suspectAfter, Duration ttl) {
     public static final HeartbeatSettings DEFAULT =

@@ -9,7 +9,7 @@ import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.util.List;
 
-/** The cluster as this node sees it. */
+/** Implements {@link ClusterView} from the tracked topology and the results of heartbeats. */
 public record ObservedCluster(
         LocalState self, TopologyTracker layout, FailureDetector watch, FreshnessTracker freshness)
         implements ClusterView {
@@ -37,10 +37,10 @@ public record ObservedCluster(
     public long stalenessMillis(int segment) {
         GroupState state = self.groups().group(segment);
         if (state.condition() == Condition.INSTALLING || !self.intact().test(segment)) {
-            return -1; // it may be at the right position, with rows that are not of then, or that nobody has heard of
-            // yet
+            return -1; // the position may be current while the rows do not match it, or while listeners have not seen
+                       // them
         }
-        // Without other members there is nobody who could have decided anything else.
+        // The leader of a group with one voting replica is never stale: no other node can commit entries.
         boolean alone = state.leaderReady() && state.members().equals(List.of(selfId()));
         return alone ? 0 : freshness.stalenessMillis(segment);
     }

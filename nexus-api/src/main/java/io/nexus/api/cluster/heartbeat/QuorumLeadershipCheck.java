@@ -22,25 +22,30 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the members of a group for their term, after the question was put.
+ * Confirms leadership by asking the voting replicas of a Raft group for their current term. This is the exchange with a
+ * majority that section 8 of the Raft paper requires before a read-only request. Ratis's read index is not used,
+ * because it relies on acknowledgements received before the request.
  *
- * <p><b>Why a majority's word is a proof.</b> This node leads a group in term T. A later leader needs, for some term
- * T' &gt; T, the votes of a majority of the members, and a member raises its term to T' before it votes. Two majorities
- * share a member. If a majority said "my term is T" and one of them also voted for T', then it voted after it said so,
- * hence after the question: at the moment of the question there was no later leader, and everything that was
- * acknowledged before is in what this node applied (it leads since it applied all of the terms before, and applies
- * before it acknowledges). A node that was cut off, stopped or overtaken never gets that majority again: the members
- * that elected its successor have a higher term and keep it on disk. Ratis' read index is not used because it answers
- * from what was confirmed earlier.
+ * <p><b>Safety.</b> Suppose that this node leads term T, and that a majority reports term T in a round that began after
+ * the request. A leader of a later term T' needs the votes of a majority, and a replica raises its term to T' before it
+ * votes. The two majorities share a replica. Terms never decrease, so that replica voted after it reported T, and hence
+ * after the request. No later leader therefore existed at the time of the request.
  *
- * <p>While the membership of a group changes, {@link GroupState#members} holds the members before and after: a majority
- * of the union meets every majority of either, as long as one member changes at a time.
+ * <p>This node has then applied every write acknowledged before the request: it counts as a ready leader only after
+ * applying all entries of earlier terms, and it applies its own entries before acknowledging them. A leader that was
+ * replaced while partitioned or paused can never be confirmed again, because the majority that elected its successor
+ * has persisted a higher term.
  *
- * <p><b>Rounds.</b> All questions that come up meanwhile share the next round; an answer counts for a question only if
- * its round began after the question. A round begins as soon as the one before is decided, or {@value #SPACING_MILLIS}
- * ms after it began, so that a member that does not answer delays nobody. Heartbeats are rounds too.
+ * <p>During a configuration change, {@link GroupState#members} is the union of the old and new configurations. A
+ * majority of the union intersects every majority of either, provided that a change adds, removes or replaces only one
+ * replica.
  *
- * <p>Threads: {@link #confirm} may be called from any; the rest is confined to the cluster thread.
+ * <p><b>Batching.</b> Waiting requests share the next round, and a reply counts for a request only if its round began
+ * after the request. A round begins once the previous one has its majorities, or {@value #SPACING_MILLIS} ms after the
+ * previous one began, so an unresponsive replica delays no request. Periodic heartbeats count as rounds too.
+ *
+ * <p>Threads: {@link #confirm} and {@link #proof} may be called from any thread. Everything else is confined to the
+ * cluster thread.
  */
 public final class QuorumLeadershipCheck implements LeadershipCheck {
     private static final long LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(950);
@@ -63,8 +68,8 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
     private boolean stopped;
 
     /**
-     * @param answers completes the futures: what callers do next must not run on the cluster thread
-     * @param listener hears of each proof, on the cluster thread
+     * @param answers completes the futures, so that callers' dependent actions do not run on the cluster thread
+     * @param listener receives each confirmation, on the cluster thread
      */
     public QuorumLeadershipCheck(
             LocalState self, HeartbeatTransport wire, EventThread thread, Executor answers, Proven listener) {
@@ -75,7 +80,7 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
         this.listener = listener;
     }
 
-    /** This node led the segment in the term at that moment, and nobody in a later one. */
+    /** Evidence that at {@code asOfNanos} this node led the segment in {@code term} and no later term had a leader. */
     public record Proof(long term, long asOfNanos) {}
 
     @FunctionalInterface
@@ -83,10 +88,14 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
         void proven(int segment, Proof proof);
     }
 
-    /** @param firstRound the first round whose answers count */
+    /**
+     * A waiting call to {@link #confirm}.
+     *
+     * @param firstRound the first round whose replies count for it
+     */
     private record Question(long firstRound, long askedNanos, CompletableFuture<Boolean> answer) {}
 
-    /** The youngest proof for a segment; null if there was none since this node started. Any thread. */
+    /** Returns the latest confirmation for a segment; null if there has been none since this node started. */
     @Nullable
     Proof proof(int segment) {
         return proofs.get(segment);
@@ -100,8 +109,6 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
         }
         return answer;
     }
-
-    /* --------------- questions --------------- */
 
     private void ask(int segment, CompletableFuture<Boolean> answer) {
         Question question = new Question(rounds + 1, self.nanos().getAsLong(), answer);
@@ -128,14 +135,17 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
         }
     }
 
-    /** Refuses all questions, those to come too. */
+    /** Completes all waiting and future requests with false. */
     public void stop() {
         stopped = true;
         questions.values().forEach(open -> open.forEach(question -> reply(question, false)));
         questions.clear();
     }
 
-    /** Refuses what cannot be proven any more, and asks again for the rest if every round came to nothing. */
+    /**
+     * Fails the requests that have timed out or whose segment this node no longer leads, and starts a new round for the
+     * rest.
+     */
     private void sweep() {
         long now = self.nanos().getAsLong();
         questions.forEach((segment, open) -> {
@@ -158,8 +168,6 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
         answers.execute(() -> question.answer.complete(proven));
     }
 
-    /* --------------- rounds --------------- */
-
     private void openWhenDue() {
         QuorumRound last = youngest;
         long age = last == null ? Long.MAX_VALUE : self.nanos().getAsLong() - last.sentNanos();
@@ -174,7 +182,7 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
         }
     }
 
-    /** If a question came up after the youngest round began. */
+    /** Starts a round if a request has arrived since the latest round began. */
     private void openIfAsked() {
         boolean asked =
                 questions.values().stream().flatMap(List::stream).anyMatch(question -> question.firstRound > rounds);
@@ -208,7 +216,9 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
         }
     }
 
-    /** Begins a round over those of the segments that this node leads; the caller sends its claims at once. */
+    /**
+     * Begins a round for those of the given segments that this node leads. The caller must send the claims immediately.
+     */
     QuorumRound begin(Collection<Integer> segments) {
         QuorumRound round = new QuorumRound(++rounds, self.nanos().getAsLong());
         for (int segment : segments) {
@@ -223,7 +233,7 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
         return round;
     }
 
-    /** A node answered the round's claims. */
+    /** Records the segments for which a peer confirmed this node's term in the given round. */
     void agreed(QuorumRound round, String nodeId, Collection<Integer> segments) {
         round.agreed(nodeId, segments).forEach(claim -> majority(round, claim));
     }

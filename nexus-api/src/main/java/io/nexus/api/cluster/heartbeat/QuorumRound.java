@@ -10,19 +10,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** One question to the members of some groups: is your term still mine? Confined to the cluster thread. */
+/**
+ * One round of leadership confirmation. For each Raft group that this node leads, it counts the voting replicas that
+ * report the leader's term. Confined to the cluster thread.
+ */
 final class QuorumRound {
     private final long number;
     private final long sentNanos;
     private final Map<Integer, Claim> claims = new TreeMap<>();
 
-    /** @param sentNanos a moment before the first question goes out */
+    /**
+     * @param sentNanos a time before the round's first request is sent
+     */
     QuorumRound(long number, long sentNanos) {
         this.number = number;
         this.sentNanos = sentNanos;
     }
 
-    /** What this node claims of one group, and who agreed. */
+    /** This node's claim to lead one Raft group in one term, with the replicas that have acknowledged it. */
     static final class Claim {
         private final int segment;
         private final long term;
@@ -43,7 +48,10 @@ final class QuorumRound {
             return votes.size() * 2 > members.size();
         }
 
-        /** True if the group is still as it was when the round began. */
+        /**
+         * Returns whether this node still leads the group, with the same term and configuration as when the round
+         * began.
+         */
         boolean stillHolds(GroupState state) {
             return state.leaderReady()
                     && state.term() == term
@@ -74,7 +82,7 @@ final class QuorumRound {
         return claim;
     }
 
-    /** Counts a member's agreement; the claims that got their majority by it. */
+    /** Counts a peer's acknowledgements, and returns the claims that reached a majority through them. */
     List<Claim> agreed(String nodeId, Collection<Integer> segments) {
         return segments.stream()
                 .map(claims::get)
@@ -94,7 +102,7 @@ final class QuorumRound {
         return claims.values().stream().allMatch(Claim::hasMajority);
     }
 
-    /** Nodes other than this one that have a vote. */
+    /** Returns the other nodes that have a voting replica in any group of this round. */
     Set<String> voters(String selfId) {
         Set<String> voters = new TreeSet<>();
         claims.values().forEach(claim -> voters.addAll(claim.members));

@@ -11,16 +11,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The other nodes whose disks do not know what they once told this one, see {@link DiskMarks}. They must stop, but not
- * always: if most disks were put back from old copies while this node was away, nobody could tell them, and they may have
- * served for days. Who would stop so many stays out himself, and leaves it to the operator.
+ * Tracks the peers whose disks lack a {@link DiskMarks mark} that they once sent to this node. Normally those peers
+ * must stop. But if a majority of a Raft group was rolled back while this node was down, no node could warn them, and
+ * they may have served for days. Both sides may then hold acknowledged writes that the other lacks, so this node stops
+ * itself and leaves the decision to the operator.
  *
- * <p>Thread-safe, never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class RolledBackPeers {
     private final Set<String> nodes = ConcurrentHashMap.newKeySet();
 
-    /** What a node answered when it was asked whether its disk knows its mark. */
+    /** Records whether a peer reported that its disk lacks the mark that this node has from it. */
     public void answered(String nodeId, boolean forgot) {
         if (forgot) {
             nodes.add(nodeId);
@@ -29,14 +30,20 @@ public final class RolledBackPeers {
         }
     }
 
-    /** Why this node must stop, and not those with the old disks; empty if they must, or there are none. */
+    /**
+     * Returns the reason why this node must stop instead of the rolled-back peers; empty if they are no majority of any
+     * Raft group.
+     */
     public Optional<DataDirectoryException> outnumber(ClusterPlan plan) {
         return plan.seats().stream().anyMatch(this::isDecidedByOldDisks)
                 ? Optional.of(refused(plan))
                 : Optional.empty();
     }
 
-    /** True if old disks alone may have given answers: where each majority has a good one, that one has them all. */
+    /**
+     * Returns whether the rolled-back replicas could have committed entries on their own. Otherwise every quorum
+     * includes a replica with an intact disk.
+     */
     private boolean isDecidedByOldDisks(List<String> members) {
         long old = members.stream().filter(nodes::contains).count();
         return members.size() > 1 && old > members.size() / 2;
@@ -47,10 +54,10 @@ public final class RolledBackPeers {
                 .filter(node -> nodes.contains(node.nodeId()))
                 .map(NodeEntry::name)
                 .collect(Collectors.joining(", "));
-        return new DataDirectoryException(
-                "This node stays out: the disks of " + names
-                        + " were put back from old copies, and without these nodes there is no majority. They may have served"
-                        + " since, and then have answers that are nowhere else; this node has answers that they forgot. Empty no"
-                        + " data directory before you have read \"Rolled-back disks\" in docs/operations/disaster-recovery.md.");
+        return new DataDirectoryException("This node refuses to run: the disks of " + names
+                + " were restored from old copies, and those nodes are a majority of a Raft group. They may"
+                + " have acknowledged writes since then that exist nowhere else, while this node has writes"
+                + " that they lost. Do not empty any data directory before you have read \"Rolled-back"
+                + " disks\" in docs/operations/disaster-recovery.md.");
     }
 }

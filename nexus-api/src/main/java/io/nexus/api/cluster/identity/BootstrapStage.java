@@ -1,19 +1,25 @@
 package io.nexus.api.cluster.identity;
 
-/** How far a node has come on its way into a cluster; part of {@code node.json}. */
+/** A node's progress in entering a cluster. The constant names are stored in {@code node.json} and must not change. */
 public enum BootstrapStage {
-    /** Belongs to no cluster. */
+    /** The node has accepted no topology and belongs to no cluster. */
     BLANK,
-    /** Accepted a plan, and will never accept another; does not know yet whether all others did. Runs no group. */
+    /**
+     * The node has accepted an initial topology and will never accept another. It does not know yet whether all other
+     * nodes have accepted it, and runs no Raft group.
+     */
     ACCEPTED,
-    /** The plan is in force; this node creates the groups that it has seats in. */
+    /** The initial topology is committed, and the node is creating the Raft groups assigned to it. */
     FORMING,
-    /** Took the seats of a node that lost its disk; creates empty groups that the owners will fill. */
+    /**
+     * The node has joined a running cluster, as a new node or as a replacement. It is creating empty replicas of any
+     * Raft groups assigned to it, which their leaders will fill.
+     */
     REPLACING,
-    /** Its groups were created: from now on what is on its disk must be there. */
+    /** The node has created its Raft groups. From now on, missing files mean data loss. */
     FOUNDED;
 
-    /** True if the node's plan is that of a cluster that exists. */
+    /** Returns whether the node's topology is committed, which means that its cluster exists. */
     public boolean inForce() {
         return compareTo(FORMING) >= 0;
     }

@@ -18,8 +18,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of a node: {@code node.json}, {@code node.lock}, {@code marks}, {@code raft/}, {@code store/} and {@code records/}. Opening it is
- * the first thing a process does, and refuses every state that a start would make worse.
+ * The data directory of a node: {@code node.json}, {@code node.lock}, {@code marks}, {@code raft/}, {@code store/} and
+ * {@code records/}. A process opens it before anything else, and {@link #open} rejects every state in which starting
+ * would be unsafe.
  */
 public record DataDirectory(Path root) {
     private static final String IDENTITY = "node.json";
@@ -32,17 +33,19 @@ public record DataDirectory(Path root) {
         return root.resolve("store");
     }
 
-    /** What several nodes write; a node that lost it alone gets it back from the others. */
+    /**
+     * The store of records, which any node may write. A node that loses only this directory refills it from its peers.
+     */
     public Path records() {
         return root.resolve("records");
     }
 
-    /** By which an old copy of this directory is recognised: {@link DiskMarks}. */
+    /** The file of the {@link DiskMarks}, which reveal a rollback of this directory. */
     public Path marks() {
         return root.resolve("marks");
     }
 
-    /** What the node remembers of rebuilt segments, and reports of it. */
+    /** The state and reports of disaster recovery. */
     public Path recovery() {
         return root.resolve("recovery");
     }
@@ -57,10 +60,10 @@ public record DataDirectory(Path root) {
     }
 
     /**
-     * Locks the directory for this process, makes it if it is not there, and reads or draws the node's identity.
-     * Blocks on disk.
+     * Creates the directory if necessary, locks it for this process, and reads or generates the node's identity. Blocks
+     * on disk.
      *
-     * @throws DataDirectoryException if this process must not start on it
+     * @throws DataDirectoryException if this process must not start with the directory
      * @throws UncheckedIOException if the disk fails
      */
     public NodeIdentity open(ImmutableSettings configured, NodeAddresses addresses) {
@@ -88,8 +91,8 @@ public record DataDirectory(Path root) {
             FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (tryLock(channel) == null) {
                 channel.close();
-                throw new DataDirectoryException("Another process runs on the data directory " + root
-                        + ": stop it, or give this node a directory of its own.");
+                throw new DataDirectoryException("Another process is using the data directory " + root
+                        + ". Stop that process, or give this node its own directory.");
             }
             return channel;
         } catch (IOException e) {
@@ -109,8 +112,8 @@ public record DataDirectory(Path root) {
         for (Path directory : List.of(raft(), store(), records())) {
             if (hasContent(directory)) {
                 throw new DataDirectoryException(identity() + " is missing but " + directory
-                        + " is not empty: without its identity this node must not use what is there. Restore"
-                        + " node.json, or empty the data directory and start again as a new node.");
+                        + " is not empty. A node must not use data without its identity. Restore node.json, or empty"
+                        + " the data directory and start again as a new node.");
             }
         }
     }
@@ -118,9 +121,9 @@ public record DataDirectory(Path root) {
     private void check(StoredIdentity stored, ImmutableSettings configured, NodeAddresses addresses) {
         ClusterPlan plan = stored.plan();
         if (!stored.stage().inForce() && hasContent(raft())) {
-            throw new DataDirectoryException(identity() + " says that this node runs no group yet, but " + raft()
-                    + " is not empty: the file is older than the directory. Restore the newest node.json, or empty"
-                    + " the data directory and start again as a new node.");
+            throw new DataDirectoryException(identity() + " says that this node has no Raft groups yet, but " + raft()
+                    + " is not empty, so the file is older than the directory. Restore the newest node.json, or"
+                    + " empty the data directory and start again as a new node.");
         }
         if (plan == null) {
             return;
@@ -135,8 +138,8 @@ public record DataDirectory(Path root) {
             throw DataDirectoryException.otherConfiguration(difference.key() + " is " + difference.mine() + " in "
                     + identity()
                     + " but "
-                    + difference.other() + " in the configuration: it cannot change in the life of a cluster. Put the"
-                    + " old value back.");
+                    + difference.other()
+                    + " in the configuration. This setting cannot change after bootstrap. Restore the old value.");
         }
         if (stored.stage() == BootstrapStage.FOUNDED) {
             refuseLoss(stored);
@@ -147,9 +150,9 @@ public record DataDirectory(Path root) {
     private void refuseLoss(StoredIdentity stored) {
         if (!hasContent(store()) || (!stored.groups().isEmpty() && !hasContent(raft()))) {
             Path missing = hasContent(store()) ? raft() : store();
-            throw new DataDirectoryException(identity() + " belongs to a founded cluster but " + missing
-                    + " is missing or empty: this node lost what it promised to keep. Restore it, or empty the whole"
-                    + " data directory: the node then takes its old seats as a new node.");
+            throw new DataDirectoryException(identity() + " belongs to a running cluster but " + missing
+                    + " is missing or empty, so this node has lost durable state. Restore it, or empty the whole"
+                    + " data directory; the node then rejoins as its own replacement.");
         }
     }
 
@@ -203,7 +206,7 @@ public record DataDirectory(Path root) {
         try {
             lock.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot give the data directory free", e);
+            throw new UncheckedIOException("cannot unlock the data directory", e);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.nexus.api.cluster.identity;
 
-/** A data directory that this process must not start on. The message is a sentence for the operator. */
+/** Thrown when this process must not run with its data directory. The message is written for the operator. */
 public final class DataDirectoryException extends RuntimeException {
     private final boolean configured;
 
@@ -19,7 +19,7 @@ public final class DataDirectoryException extends RuntimeException {
         this.configured = configured;
     }
 
-    /** The directory is as it should be; the configuration says something else than when it was made. */
+    /** Creates an exception for a directory that is intact but does not match the configuration. */
     public static DataDirectoryException otherConfiguration(String message) {
         return new DataDirectoryException(message, true);
     }
@@ -32,7 +32,7 @@ public final class DataDirectoryException extends RuntimeException {
                         + " address\" in docs/operations/membership.md.");
     }
 
-    /** True if another configuration mends it; false if something is wrong with the directory. */
+    /** Returns true if changing the configuration fixes the problem, and false if the directory itself is at fault. */
     public boolean byConfiguration() {
         return configured;
     }

@@ -24,33 +24,40 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 
 /**
- * By its marks a node recognises that its disk was put back from an old copy. Such a member forgot votes, and entries of
- * logs that it had confirmed: with it a majority could be had that knows nothing of an answer that was given.
+ * Detects that a node's disk was rolled back to an earlier copy. A rolled-back replica has lost Raft votes and log
+ * entries that it acknowledged, so it could form a majority that lacks a committed entry.
  *
- * <p>While a node runs it writes a new mark to its disk every second, then tells the others, who keep it on their disks
- * with their own next mark. Whoever talks to a node says what it was told last; a node whose disk does not know that mark
- * must stop.
+ * <p>A <em>mark</em> consists of a run number, which increases with every process start, a random nonce for that run,
+ * and a counter. A running node syncs a new mark to disk every second and then sends it to its peers, which persist it
+ * with their own next mark. Hello and heartbeat requests carry the receiver's latest known mark. A node whose disk
+ * lacks that mark must stop.
  *
- * <p><b>No false alarm.</b> A mark is synced before anybody hears of it, so a crash, a power cut or a log that a new
- * leader cut back never make a disk forget one. <b>No escape.</b> An old copy that runs on for a while, cut off from
- * those who know better, makes marks of runs of its own; each run has a nonce, so they never stand for the lost ones.
- * The others take a new mark only as the answer to a question that named the old one. What is not recognised: a copy that is
- * younger than the last mark that somebody heard (a second and a half), and one that is put back on a node without others.
+ * <p><b>No false positives.</b> A mark is synced before any peer sees it, so no crash, power failure or log truncation
+ * by a new leader can remove it.
  *
- * <p>The file has two blocks that are written in turn, in place: a crash leaves one of them whole, and a full disk does not
- * matter. Thread-safe; only {@link #open} and {@link #raise} block, on the disk.
+ * <p><b>A rollback cannot be hidden.</b> An old copy that runs for a while, isolated from the peers that know the newer
+ * disk, writes marks of its own runs. Their nonces differ, so they never match the lost marks. Peers accept a new mark
+ * only in reply to a request that carried the previous one.
+ *
+ * <p><b>Limits.</b> A rollback goes undetected if the copy contains the last mark that any peer received, which can be
+ * a second and a half old, or if the node has no peers.
+ *
+ * <p>The file has two blocks that are overwritten alternately, in place. A crash leaves one of them intact, and a full
+ * disk does not prevent the write. Each block holds a length, a CRC32C and a {@code KeptMarks} message.
+ *
+ * <p>Thread-safe. Only {@link #open} and {@link #raise} block on disk.
  */
 public final class DiskMarks {
     private static final int BLOCK = 4096;
     private static final int HEADER = 2 * Integer.BYTES;
-    /** Who was away for longer than so many starts of a node cannot tell anything of its disk. */
+    /** The number of runs kept. A peer's mark from an earlier run can no longer be checked. */
     public static final int RUNS = 32;
 
     private final Path file;
     private final String nodeId;
     private final SecureRandom random = new SecureRandom();
     private final Map<String, DiskMark> told = new ConcurrentHashMap<>();
-    /** As they are on disk. */
+    /** The last mark of each run, as persisted. */
     private volatile List<DiskMark> runs;
 
     private long version;
@@ -67,7 +74,7 @@ public final class DiskMarks {
     }
 
     /**
-     * Reads the file; it may be missing.
+     * Reads the file, which need not exist.
      *
      * @throws UncheckedIOException if the disk fails
      */
@@ -79,7 +86,10 @@ public final class DiskMarks {
         }
     }
 
-    /** The next mark, with what the others told, is on disk when this returns; nodes outside the roster are forgotten. */
+    /**
+     * Syncs the next mark to disk, together with the peers' marks. Marks of nodes that are not cluster members are
+     * dropped.
+     */
     public synchronized void raise(Collection<String> roster) {
         told.keySet().retainAll(roster);
         List<DiskMark> next = new ArrayList<>(runs);
@@ -112,7 +122,7 @@ public final class DiskMarks {
         runs = List.copyOf(kept);
     }
 
-    /** The newest mark on this disk; what the others may be told. Of run 0 if there is none yet. */
+    /** Returns the newest persisted mark, which is safe to send to peers. Its run is 0 if there is none yet. */
     public DiskMark last() {
         List<DiskMark> all = runs;
         return all.isEmpty() ? DiskMark.getDefaultInstance() : all.get(all.size() - 1);
@@ -128,7 +138,7 @@ public final class DiskMarks {
         return runs;
     }
 
-    /** True if this node told that mark and its disk does not know it. */
+    /** Returns whether this node once sent the mark but its disk does not contain it, which proves a rollback. */
     public boolean forgot(DiskMark mark) {
         return forgot(nodeId, runs, mark);
     }
@@ -136,22 +146,22 @@ public final class DiskMarks {
     /** The same check for any node, given the runs on its disk. */
     public static boolean forgot(String nodeId, List<DiskMark> known, DiskMark mark) {
         if (!mark.getNodeId().equals(nodeId) || mark.getRun() == 0) {
-            return false; // another node was at this address, or nothing was told
+            return false; // the mark is from a previous node at this address, or is unset
         }
         if (!known.isEmpty() && mark.getRun() < known.get(0).getRun()) {
-            return false; // too long ago
+            return false; // the run is older than those that are kept
         }
         return known.stream().noneMatch(run -> run.getNonce() == mark.getNonce() && run.getCount() >= mark.getCount());
     }
 
-    /** Another node says how far its disk is. */
+    /** Records a peer's latest mark. It is persisted with this node's next mark. */
     public void heard(DiskMark mark) {
         if (mark.getRun() > 0) {
             told.put(mark.getNodeId(), mark);
         }
     }
 
-    /** What the node told last; of run 0 if it did not. */
+    /** Returns the latest mark received from a peer. Its run is 0 if there is none. */
     public DiskMark toldBy(String node) {
         return told.getOrDefault(node, DiskMark.getDefaultInstance());
     }
@@ -172,7 +182,7 @@ public final class DiskMarks {
         return newest;
     }
 
-    /** Empty for a block that was never written, or only in part. */
+    /** Returns empty for a block that was never written or was only partly written. */
     private static Optional<KeptMarks> decode(ByteBuffer block) {
         int size = block.getInt();
         int crc = block.getInt();
@@ -188,7 +198,7 @@ public final class DiskMarks {
 
     private void write(KeptMarks content) throws IOException {
         byte[] bytes = content.toByteArray();
-        Invariant.check(bytes.length <= BLOCK - HEADER, "marks of %s bytes", bytes.length);
+        Invariant.check(bytes.length <= BLOCK - HEADER, "disk marks of %s bytes exceed the block size", bytes.length);
         ByteBuffer block = ByteBuffer.allocate(BLOCK)
                 .putInt(bytes.length)
                 .putInt(crc(ByteBuffer.wrap(bytes)))

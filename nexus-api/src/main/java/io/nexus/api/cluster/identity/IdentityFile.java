@@ -12,7 +12,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Reads and replaces {@code node.json}. A crash leaves the old content or the new one, never a part. Blocks on disk. */
+/**
+ * Reads and atomically replaces {@code node.json}: a crash leaves either the old or the new content. Blocks on disk.
+ */
 public final class IdentityFile {
     private final ObjectMapper json = new ObjectMapper()
             .enable(SerializationFeature.INDENT_OUTPUT)
@@ -40,7 +42,7 @@ public final class IdentityFile {
         }
     }
 
-    /** Returns when the content survives a crash. */
+    /** Returns once the content is durable. */
     void write(StoredIdentity identity) {
         try {
             DurableFile.replace(path, json.writeValueAsBytes(identity));

@@ -7,14 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings that a cluster is founded with and that can never change afterwards.
+ * The settings that are fixed when a cluster is bootstrapped.
  *
- * @param clusterId UUID text; null: drawn by the founder
+ * @param clusterId a UUID; null to generate one at bootstrap
  * @param segmentCount 1 to 64
- * @param hashSeed of the ring
+ * @param hashSeed the seed of the hash ring
  * @param formatVersion {@link #FORMAT_VERSION} for every {@link FeatureLevel} that this build supports: the level may
  *     rise in the life of a cluster, so nodes negotiate it separately
- * @param virtualNodes points of each node on the ring, positive
+ * @param virtualNodes the number of points per node on the hash ring; positive
  */
 public record ImmutableSettings(
         @Nullable String clusterId, int segmentCount, long hashSeed, int formatVersion, int virtualNodes) {
@@ -26,21 +26,22 @@ public record ImmutableSettings(
             clusterId = NodeIdentity.uuidText("cluster id", clusterId);
         }
         if (segmentCount < 1 || segmentCount > SEGMENTS_MAX) {
-            throw new IllegalArgumentException("segment count " + segmentCount + " is not within 1 to " + SEGMENTS_MAX);
+            throw new IllegalArgumentException(
+                    "segment count must be between 1 and " + SEGMENTS_MAX + ", but is " + segmentCount);
         }
         if (virtualNodes < 1) {
-            throw new IllegalArgumentException("virtual nodes " + virtualNodes + " is not positive");
+            throw new IllegalArgumentException("the number of virtual nodes must be positive, but is " + virtualNodes);
         }
     }
 
-    /** Those of a founded cluster. */
+    /** Returns the settings of an existing cluster. */
     public static ImmutableSettings of(ClusterPlan plan) {
         int format = FeatureLevel.isSupported(plan.featureLevel()) ? FORMAT_VERSION : plan.formatVersion();
         return new ImmutableSettings(
                 plan.clusterId(), plan.segmentCount(), plan.hashSeed(), format, plan.virtualNodes());
     }
 
-    /** Each setting in which the two differ, with both values; a cluster id that one leaves open does not differ. */
+    /** Returns the settings that differ, with both values. An unset cluster id matches any other. */
     public List<Difference> differences(ImmutableSettings other) {
         List<Difference> found = new ArrayList<>();
         if (clusterId != null && other.clusterId != null) {
@@ -60,9 +61,9 @@ public record ImmutableSettings(
     }
 
     /**
-     * A setting in which two nodes differ.
+     * A setting that has two different values.
      *
-     * @param key as the configuration spells it, or what it is called where it is no key
+     * @param key the configuration key, or a description if the setting has no key
      */
     public record Difference(String key, String mine, String other) {}
 }

@@ -1,14 +1,14 @@
 package io.nexus.api.cluster.identity;
 
 /**
- * That a blank node is to join a running cluster.
+ * Tells a blank node to join a running cluster.
  *
- * @param address {@code host:port} where a node of the cluster serves gRPC
- * @param token good for one join
+ * @param address the {@code host:port} of the public gRPC port of a node in that cluster
+ * @param token a single-use join token
  */
 public record JoinInstruction(String address, String token) {
     @Override
     public String toString() {
-        return "JoinOrder[" + address + "]"; // the token is nobody's business
+        return "JoinInstruction[" + address + "]"; // omits the token, which is a secret
     }
 }

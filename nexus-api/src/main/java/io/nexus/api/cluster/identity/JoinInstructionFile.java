@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The order to join, in the data directory until it is carried out: a node that stops on its way into a cluster must
- * not found one of its own when it is started again. Two lines, address and token; readable by its owner alone. Blocks
- * on disk; {@link UncheckedIOException} if that fails.
+ * Keeps a {@link JoinInstruction} in the data directory until the node has joined, so that a node which restarts
+ * halfway does not bootstrap a cluster of its own. The file has two lines, address and token, and only its owner can
+ * read it. All methods block on disk and throw {@link UncheckedIOException} if it fails.
  */
 public final class JoinInstructionFile {
     private final Path path;
@@ -31,7 +31,7 @@ public final class JoinInstructionFile {
             }
             Files.write(path, List.of(order.address(), order.token()));
             if (Files.getOwner(path).getName().equals("root")) {
-                Files.setOwner(path, Files.getOwner(path.getParent())); // the node may be another user
+                Files.setOwner(path, Files.getOwner(path.getParent())); // the node may run as another user
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + path, e);
@@ -49,7 +49,7 @@ public final class JoinInstructionFile {
         }
     }
 
-    /** The order was carried out. */
+    /** Deletes the file once the node has joined. */
     public void delete() {
         try {
             Files.deleteIfExists(path);

@@ -4,8 +4,8 @@ import io.nexus.api.common.PeerAddresses;
 import io.nexus.statemachine.model.NodeEntry;
 
 /**
- * How a node presents itself: its configured name and the addresses ({@code host:port}) under which others reach it.
- * The peer address is in the normal form of {@link PeerAddresses}.
+ * A node's configured name and the addresses ({@code host:port}) that it advertises. The peer address is in the normal
+ * form of {@link PeerAddresses}.
  */
 public record NodeAddresses(String name, String peerAddr, String raftAddr, String grpcAddr, String httpAddr) {
     public NodeEntry entry(String nodeId) {

@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who this node is and which cluster it belongs to: the durable content of {@code node.json}. A node accepts one plan
- * in its life; a node that lost its disk is another node, because it forgot its votes.
+ * This node's id, bootstrap stage and topology, backed by {@code node.json}. A node id belongs to one cluster for life.
+ * A node that lost its disk gets a new id, because it has lost its Raft votes and log.
  *
- * <p>Threads: reading from any thread; writers are serialised. Blocking: every change returns when it is on disk.
- * Failure: {@link java.io.UncheckedIOException} leaves the identity as it was. Closing gives the data directory free.
+ * <p>Any thread may read; writes are serialized and return once they are durable. A write that throws
+ * {@link java.io.UncheckedIOException} leaves the identity unchanged. Closing unlocks the data directory.
  */
 public final class NodeIdentity implements AutoCloseable {
     private final Consumer<StoredIdentity> disk;
@@ -37,17 +37,17 @@ public final class NodeIdentity implements AutoCloseable {
         return current.stage();
     }
 
-    /** Null while blank. */
+    /** Returns the stored topology; null while the node is blank. */
     public @Nullable ClusterPlan plan() {
         return current.plan();
     }
 
-    /** All of it at one moment. */
+    /** Returns a consistent snapshot of all fields. */
     public StoredIdentity stored() {
         return current;
     }
 
-    /** The plan of a node that is not blank. */
+    /** Returns the stored topology. The node must not be blank. */
     public ClusterPlan requirePlan() {
         ClusterPlan plan = current.plan();
         if (plan == null) {
@@ -56,55 +56,61 @@ public final class NodeIdentity implements AutoCloseable {
         return plan;
     }
 
-    /** Segments whose group was created here and not removed since. */
+    /** Returns the segments whose Raft group was created on this node and has not been removed. */
     public Set<Integer> groups() {
         return Set.copyOf(current.groups());
     }
 
-    /** Binds this node to a plan for its life. The plan is not in force yet. */
+    /**
+     * Accepts an initial topology, which binds this node to its cluster for life. The topology is not committed yet.
+     */
     public synchronized void accept(ClusterPlan plan) {
-        Invariant.check(current.stage() == BootstrapStage.BLANK, "node %s accepts a second plan", nodeId());
+        Invariant.check(current.stage() == BootstrapStage.BLANK, "node %s cannot accept a second topology", nodeId());
         write(current.with(BootstrapStage.ACCEPTED, plan));
     }
 
-    /** All nodes of the accepted plan accepted it. */
+    /** Records that every node of the initial topology has accepted it. */
     public synchronized void inForce() {
-        Invariant.check(current.stage() == BootstrapStage.ACCEPTED, "plan in force in stage %s", current.stage());
+        Invariant.check(
+                current.stage() == BootstrapStage.ACCEPTED, "cannot commit the topology in stage %s", current.stage());
         write(current.with(BootstrapStage.FORMING, requirePlan()));
     }
 
-    /** This node founds its cluster with others, and its groups do not exist yet. */
+    /** Returns whether this node is bootstrapping its cluster and has not finished creating its Raft groups. */
     public synchronized boolean forming() {
         return current.stage() == BootstrapStage.FORMING;
     }
 
-    /** This node was given the seats of another one in a cluster that exists. */
+    /** Records that this node has entered a running cluster, as a new node or as a replacement. */
     public synchronized void replace(ClusterPlan plan) {
-        Invariant.check(current.stage() == BootstrapStage.BLANK, "node %s joins a second cluster", nodeId());
+        Invariant.check(current.stage() == BootstrapStage.BLANK, "node %s cannot join a second cluster", nodeId());
         write(current.with(BootstrapStage.REPLACING, plan));
     }
 
-    /** The groups of this node exist. */
+    /** Records that this node has created its Raft groups. */
     public synchronized void founded() {
-        Invariant.check(current.stage().inForce(), "founded in stage %s", current.stage());
+        Invariant.check(current.stage().inForce(), "cannot complete bootstrap in stage %s", current.stage());
         if (current.stage() != BootstrapStage.FOUNDED) {
             write(current.with(BootstrapStage.FOUNDED, requirePlan()));
         }
     }
 
     /**
-     * Keeps a newer plan of the same cluster for the next start; an older one is ignored, and any while the groups are
-     * not created, because that goes by the plan that this node came in with.
+     * Stores a newer topology of the same cluster for the next start, and ignores an older one. Does nothing until the
+     * Raft groups exist, because they must be created from the topology with which the node entered the cluster.
      */
     public synchronized void keep(ClusterPlan plan) {
         ClusterPlan known = requirePlan();
-        Invariant.check(known.clusterId().equals(plan.clusterId()), "plan of another cluster %s", plan.clusterId());
+        Invariant.check(
+                known.clusterId().equals(plan.clusterId()),
+                "the topology belongs to another cluster, %s",
+                plan.clusterId());
         if (plan.version() > known.version() && current.stage() == BootstrapStage.FOUNDED) {
             write(current.with(current.stage(), plan));
         }
     }
 
-    /** Remembers which groups exist here. */
+    /** Stores the segments whose Raft groups exist on this node. */
     public synchronized void keepGroups(Collection<Integer> segments) {
         List<Integer> sorted = List.copyOf(new TreeSet<>(segments));
         if (!sorted.equals(current.groups())) {
@@ -122,7 +128,7 @@ public final class NodeIdentity implements AutoCloseable {
         current = next;
     }
 
-    /** Canonical text of a UUID. */
+    /** Returns the canonical form of a UUID, or throws {@link IllegalArgumentException} if the text is not one. */
     public static String uuidText(String what, String text) {
         String canonical = text.trim().toLowerCase(Locale.ROOT);
         if (canonical.length() != 36 || !UUID.fromString(canonical).toString().equals(canonical)) {

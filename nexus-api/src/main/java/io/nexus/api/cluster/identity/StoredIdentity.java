@@ -5,12 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of {@code node.json}.
+ * The content of {@code node.json}. Jackson derives the JSON field names from the component names, so they must not
+ * change.
  *
- * @param format of the file, {@link #FORMAT}
- * @param nodeId drawn when the data directory was made, UUID text
- * @param groups segments whose group was created here and not removed: a group that is missing later was lost
- * @param plan null while blank
+ * @param format the file format, {@link #FORMAT}
+ * @param nodeId a UUID that was generated with the data directory
+ * @param groups the segments whose Raft group was created on this node and not removed; if one is missing later, it was
+ *     lost
+ * @param plan the topology; null while the node is blank
  */
 public record StoredIdentity(
         int format,
@@ -24,10 +26,10 @@ public record StoredIdentity(
         nodeId = NodeIdentity.uuidText("node id", nodeId);
         groups = List.copyOf(groups);
         if (format != FORMAT) {
-            throw new IllegalArgumentException("format " + format + " is not " + FORMAT);
+            throw new IllegalArgumentException("file format " + format + " is not supported; expected " + FORMAT);
         }
         if ((stage == BootstrapStage.BLANK) != (plan == null)) {
-            throw new IllegalArgumentException("a plan is there exactly if the stage is not BLANK");
+            throw new IllegalArgumentException("\"plan\" must be null in stage BLANK and set in every other stage");
         }
     }
 

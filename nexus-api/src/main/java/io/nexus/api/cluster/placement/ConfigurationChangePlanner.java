@@ -14,15 +14,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the leader of a group brings its members to those that the plan seats, one change at a time.
+ * Chooses the next Raft configuration change that brings a group led by this node closer to the topology.
  *
- * <p>A seat is swapped in one step where that is allowed (more stay than come); a group of one or two takes the
- * newcomer in first and lets the old member go afterwards. A leader never removes itself: it hands leadership to a
- * member that stays, which removes it. Nobody is let go before the others have their rows, because a member counts in
- * the majority before it has them; but of those that are gone, none waits for another. What was done before a crash is
- * seen from the members that the group has.
+ * <p>In a group of three or more, a replica is replaced in one change. A group of one or two adds the new replica first
+ * and removes the old one afterwards. The leader never removes itself: it transfers leadership to a replica that stays,
+ * and that replica removes it.
  *
- * <p>Reads memory only; called on the disk executor.
+ * <p>A new replica counts towards the quorum before it has the segment's data, so a replica is removed only when the
+ * others have the data. The exception is that removing a node that is down does not wait for other nodes that are down.
+ * The planner keeps no state; after a crash, it continues from the group's current configuration.
+ *
+ * <p>Runs on the disk thread and reads only memory.
  */
 final class ConfigurationChangePlanner {
     private final LocalState self;
@@ -35,7 +37,7 @@ final class ConfigurationChangePlanner {
         this.control = control;
     }
 
-    /** The next change of a group that this node leads; null if there is none, or it must wait. */
+    /** Returns the next change for a group that this node leads; null if none is needed or possible now. */
     @Nullable
     ReplicaOperation next(ClusterPlan plan, GroupState state) {
         int segment = state.segment();
@@ -54,25 +56,28 @@ final class ConfigurationChangePlanner {
         if (old != null && newcomer != null && members.size() > 2) {
             return othersHaveTheRows(state, old)
                     ? ReplicaOperation.ofOthers(
-                            "replace a member", segment, () -> control.replaceMember(segment, old, newcomer))
+                            "replace a voting replica", segment, () -> control.replaceMember(segment, old, newcomer))
                     : null;
         }
         String heir = selfGoes ? heir(state, seated) : null;
         if (heir != null) {
             return ReplicaOperation.ofOthers(
-                    "hand over a group whose seat moves", segment, () -> control.transferLeadership(segment, heir));
+                    "transfer leadership before a replica move",
+                    segment,
+                    () -> control.transferLeadership(segment, heir));
         }
         if (newcomer != null) {
             return othersHaveTheRows(state, newcomer.nodeId())
-                    ? ReplicaOperation.ofOthers("take a member in", segment, () -> control.addMember(segment, newcomer))
+                    ? ReplicaOperation.ofOthers(
+                            "add a voting replica", segment, () -> control.addMember(segment, newcomer))
                     : null;
         }
         return old != null && members.containsAll(seated) && othersHaveTheRows(state, old)
-                ? ReplicaOperation.ofOthers("let a member go", segment, () -> control.removeMember(segment, old))
+                ? ReplicaOperation.ofOthers("remove a voting replica", segment, () -> control.removeMember(segment, old))
                 : null;
     }
 
-    /** A node that the plan seats and that waits with an empty member. */
+    /** Returns an assigned node that is not in the configuration yet and has started its empty replica. */
     private @Nullable NodeEntry newcomer(ClusterPlan plan, GroupState state) {
         ReplicaAssignments seats = new ReplicaAssignments(plan, self.selfId());
         return plan.seats().get(state.segment()).stream()
@@ -84,7 +89,10 @@ final class ConfigurationChangePlanner {
                 .orElse(null);
     }
 
-    /** A member that stays, answers and has the rows; the preferred owner if it can be. */
+    /**
+     * Returns an assigned replica that is in the configuration, is up and has the data. The preferred leader comes
+     * first.
+     */
     private @Nullable String heir(GroupState state, List<String> seated) {
         return seated.stream()
                 .filter(node -> state.members().contains(node))
@@ -95,8 +103,8 @@ final class ConfigurationChangePlanner {
     }
 
     /**
-     * A member counts in the majority before it has its rows: let go of one disk only when the others have them. With a
-     * node that is down no disk is let go of, so others that are down too are not waited for.
+     * Returns whether every other voting replica has the segment's data. If the excluded node is down, removing it
+     * gives up no available copy of the data, so other nodes that are down are not waited for.
      */
     private boolean othersHaveTheRows(GroupState state, String but) {
         boolean isLost = isDown(but);
@@ -119,7 +127,7 @@ final class ConfigurationChangePlanner {
                 && watch.liveness(nodeId).state() == State.UP;
     }
 
-    /** Also whoever is off the roster. */
+    /** Also true for a node that is no longer a cluster member. */
     private boolean isDown(String nodeId) {
         return watch.liveness(nodeId).state() == State.DOWN;
     }

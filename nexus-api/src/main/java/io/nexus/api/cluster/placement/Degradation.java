@@ -11,11 +11,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What is not as it should be with the seats, for people and metrics. Segments whose seat is on its way are not named, unless
- * they have no majority: that is shown as a move. A lone segment is never one member short; that its one node is away is told all the same.
+ * Describes the under-replicated and unavailable segments, for status and metrics. A segment with a replica move in
+ * progress is reported as a move instead, unless it has no majority. A single-replica segment never counts as
+ * under-replicated, but produces a warning when its node does not serve it.
  *
- * @param segments with a member that is missing or does not do its part, ascending
- * @param sentences one for each cause
+ * <p>The status page ({@code health.js}) recognizes the warnings that start with "node NAME does not answer", and shows
+ * the part after the first semicolon.
+ *
+ * @param segments the segments with a missing or unhealthy voting replica, in ascending order
+ * @param sentences one warning per cause
  */
 public record Degradation(List<Integer> segments, List<String> sentences) {
     private static final String META = " (0 is the meta group)";
@@ -52,8 +56,9 @@ public record Degradation(List<Integer> segments, List<String> sentences) {
         }
         for (NodeEntry entry : sight.plan().nodes()) {
             if (sight.shutOut().contains(entry.nodeId())) {
-                sentences.add("node " + entry.name() + " answers, but no group gets to take it in: can the others reach"
-                        + " its Raft port, " + entry.raftAddr() + "? It gets no seats for some minutes");
+                sentences.add("node " + entry.name()
+                        + " answers heartbeats, but no Raft group can add it: check that the other nodes can reach"
+                        + " its Raft port, " + entry.raftAddr() + ". It gets no new replicas for a few minutes");
             }
             List<Integer> missed = notServed(sight, entry, impaired);
             if (!missed.isEmpty()) {
@@ -72,9 +77,9 @@ public record Degradation(List<Integer> segments, List<String> sentences) {
             }
         }
         if (!few.isEmpty()) {
-            sentences.add("segments " + few.keySet() + META + " have fewer members than they should; missing: "
+            sentences.add("segments " + few.keySet() + META + " have fewer voting replicas than configured; missing: "
                     + names(sight, few.values().stream().flatMap(List::stream))
-                    + ". What is gone for good: nexus remove --dead, and let others join");
+                    + ". If a node is permanently lost, run `nexus remove --dead` and add a new node");
         }
         List<Integer> segments = Stream.of(stopped, impaired, few.keySet())
                 .flatMap(Collection::stream)
@@ -89,7 +94,10 @@ public record Degradation(List<Integer> segments, List<String> sentences) {
         return 2 * seats.stream().filter(node -> sight.serves(node, segment)).count() > seats.size();
     }
 
-    /** Who should have a further seat and is not there to get it; empty if somebody is, whose turn comes. */
+    /**
+     * Returns the nodes that should get an additional replica but are unreachable; empty if one is up, because its move
+     * will follow.
+     */
     private static List<String> missing(PlacementSnapshot sight, TargetPlacement wanted, int segment) {
         List<String> seats = sight.seats(segment);
         List<String> further = wanted.of(sight).get(segment);
@@ -119,25 +127,25 @@ public record Degradation(List<Integer> segments, List<String> sentences) {
                 .collect(Collectors.partitioningBy(node -> sight.node(node).up()));
         String down = names(sight, byUp.getOrDefault(false, List.of()).stream());
         String unready = names(sight, byUp.getOrDefault(true, List.of()).stream());
-        return "as far as this node sees, segments " + segments + META + " have no majority"
-                + (down.isEmpty() ? "" : ": it is cut off, or these are down: " + down)
+        return "as seen from this node, segments " + segments + META + " have no majority"
+                + (down.isEmpty() ? "" : ": this node is cut off, or these nodes are down: " + down)
                 + (unready.isEmpty() ? "" : ". Running, but without a usable replica of some of them: " + unready)
-                + ". Bring back what is missing; only if it is gone for good: nexus segment recover";
+                + ". Restore the missing nodes. Run `nexus segment recover` only if they are permanently lost";
     }
 
     private static String lone(boolean isUp, String name, List<Integer> segments) {
-        return "node " + name + (isUp ? " is there but does not serve " : " does not answer, and only it serves ")
+        return "node " + name + (isUp ? " is up but does not serve " : " does not answer, and only it serves ")
                 + "segments " + segments
-                + ": nobody gets addresses of the pools with one replica in them. If its disk is"
-                + " lost: nexus segment recover";
+                + ": their single-replica pools cannot allocate addresses. If the node's disk is lost, run"
+                + " `nexus segment recover`";
     }
 
     private static String sentence(
             PlacementSnapshot sight, TargetPlacement wanted, NodeEntry entry, List<Integer> missed) {
         PlacementSnapshot.NodeSight node = sight.node(entry.nodeId());
-        String which = "segments " + missed + META + " are one member short";
+        String which = "segments " + missed + META + " are under-replicated";
         if (node.state() == State.UP) {
-            return "node " + entry.name() + " is there but not ready: " + which;
+            return "node " + entry.name() + " is up but not ready: " + which;
         }
         long left = wanted.settings().rebalanceDelay().toMillis() - node.silentMillis();
         boolean spare = sight.plan().nodes().stream()
@@ -147,8 +155,8 @@ public record Degradation(List<Integer> segments, List<String> sentences) {
                         .count()
                 >= wanted.settings().members();
         String then = !spare
-                ? "; there is no spare node to take its seats"
-                : left > 0 ? "; its seats go to other nodes in " + (left + 999) / 1000 + " s" : "";
+                ? "; there is no spare node to take over its replicas"
+                : left > 0 ? "; its replicas move to other nodes in " + (left + 999) / 1000 + " s" : "";
         return "node " + entry.name() + " does not answer: " + which + then;
     }
 }

@@ -12,8 +12,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which seat moves next. One move for each segment, two in the cluster. What repairs (a seat that is missing, or on a
- * node that is given up) goes first and always; everything else waits while any segment lacks a member. Pure.
+ * Selects the next replica move. At most one move runs per segment, and two in the cluster. Repairs, which add a
+ * missing replica or move one off a lost node, have priority. All other moves wait while any segment has an unhealthy
+ * replica. The result depends only on the snapshot.
  */
 final class MoveSelector {
     private final TargetPlacement wantedSeats;
@@ -22,10 +23,17 @@ final class MoveSelector {
         this.wantedSeats = wantedSeats;
     }
 
-    /** @param repairs it makes good a seat that serves nobody */
+    /**
+     * A possible move. An empty {@code from} adds a replica, and an empty {@code to} removes one.
+     *
+     * @param repairs whether the move restores a missing or lost replica
+     */
     private record Candidate(int segment, String from, String to, boolean repairs) {}
 
-    /** The command that begins it; empty if all is as it should be, or must wait. */
+    /**
+     * Returns the command that begins the next move or changes a preferred leader; empty if none is needed or allowed
+     * now.
+     */
     Optional<RosterCommand> choose(PlacementSnapshot sight) {
         List<List<String>> wanted = wantedSeats.of(sight);
         long version = sight.plan().version();
@@ -37,7 +45,7 @@ final class MoveSelector {
                 .allMatch(segment -> sight.seats(segment).stream().allMatch(node -> sight.serves(node, segment)));
         Optional<RosterCommand> move = sight.segments()
                 .filter(segment -> sight.changes().moveOf(segment) == null)
-                .filter(segment -> sight.membersOf(segment) != null) // only a leader can carry it out
+                .filter(segment -> sight.membersOf(segment) != null) // a move needs a leader
                 .mapToObj(segment -> candidate(sight, segment, wanted.get(segment)))
                 .filter(Objects::nonNull)
                 .filter(candidate -> candidate.repairs || whole)
@@ -68,7 +76,9 @@ final class MoveSelector {
         return shrinks ? new Candidate(segment, going.get(0), "", lost(sight, going.get(0))) : null;
     }
 
-    /** Who is just joining takes the seat in a moment: better than to go without it until then. */
+    /**
+     * Returns whether a node is joining. A replica then waits to move there, instead of being removed and added again.
+     */
     private static boolean anotherComes(PlacementSnapshot sight) {
         return sight.nodes().entrySet().stream()
                 .anyMatch(node -> sight.standing(node.getKey()) == NodeStanding.JOINING
@@ -79,7 +89,7 @@ final class MoveSelector {
         return sight.standing(node) == NodeStanding.REMOVED || wantedSeats.silentTooLong(sight, node);
     }
 
-    /** Seats are where they should be: now who leads by preference. */
+    /** Once no move is left to start, returns the command that corrects one segment's preferred leader. */
     private static Optional<RosterCommand> preference(PlacementSnapshot sight, List<List<String>> wanted) {
         return sight.segments()
                 .filter(segment ->

@@ -10,26 +10,30 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Nodes that answer heartbeats, and that no group gets to take in all the same: the others may not reach their Raft
- * port. A move to one of them never ends, and few seats move at a time, so that nothing else would be repaired. It is
- * given up after a while, and for as long again such a node gets no seat. Used by one thread.
+ * Temporarily excludes nodes that answer heartbeats but that no Raft group manages to add, typically because their Raft
+ * port is unreachable. A move to such a node never finishes, and because few moves run at once, it would block all
+ * repairs. After a timeout the move is abandoned, and the node gets no new replica for the same length of time. Not
+ * thread-safe.
  */
 final class PlacementBackoff {
-    /** A change of members that has no effect takes a minute, and another one may come first. */
+    /** A failing configuration change takes a minute to time out, and may have to wait for another one first. */
     private static final Duration PATIENCE_MIN = Duration.ofMinutes(2);
 
     private final long patienceNanos;
     private final Map<String, Long> since = new HashMap<>();
 
-    /** @param rebalanceDelay for which a silent node is waited for too */
+    /**
+     * @param rebalanceDelay the time that placement waits for an unreachable node; used as the timeout if it exceeds
+     *     the minimum
+     */
     PlacementBackoff(Duration rebalanceDelay) {
         patienceNanos = (rebalanceDelay.compareTo(PATIENCE_MIN) < 0 ? PATIENCE_MIN : rebalanceDelay).toNanos();
     }
 
     /**
-     * Who is given up now.
+     * Updates the timers and returns the nodes that are excluded now.
      *
-     * @param members of each segment that has a leader
+     * @param members the Raft configuration of each segment that has a leader
      */
     Set<String> look(ClusterChanges changes, Map<Integer, Set<String>> members, long nowNanos) {
         since.keySet().removeAll(newcomers(changes, members, true));
@@ -45,7 +49,10 @@ final class PlacementBackoff {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whom groups with a leader should take in by now, and did or did not. */
+    /**
+     * Returns the destinations of moves in the SWITCH phase that are, or are not, in their group's configuration.
+     * Groups without a leader are skipped.
+     */
     private static Set<String> newcomers(ClusterChanges changes, Map<Integer, Set<String>> members, boolean isTakenIn) {
         return changes.moves().stream()
                 .filter(move -> move.phase() == Phase.SWITCH && !move.shrinks())

@@ -7,7 +7,7 @@ import io.nexus.api.metrics.Meters;
 import java.util.Map;
 import java.util.function.IntSupplier;
 
-/** What is counted of moves and of seats that serve nobody. Thread-safe. */
+/** Metrics for replica moves and under-replicated segments. Thread-safe. */
 public final class PlacementMetrics {
     private static final String MOVES = "nexus_moves_in_progress";
     private static final String ENDED = "nexus_moves_total";

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Puts together what this node sees of the cluster. Used by one thread. */
+/** Builds a {@link PlacementSnapshot} from the topology, the local state and the peers' reports. Not thread-safe. */
 final class PlacementObserver {
     private final LocalState self;
     private final ClusterView view;
@@ -34,7 +34,7 @@ final class PlacementObserver {
         this.shutOut = shutOut;
     }
 
-    /** The changes are read before the plan: a plan that is newer than they are delays a step, nothing else. */
+    /** Reads the changes before the topology. A topology that is newer than the changes can only delay a step. */
     PlacementSnapshot look() {
         ClusterChanges changes = view.changes();
         ClusterPlan plan = view.plan();
@@ -90,7 +90,10 @@ final class PlacementObserver {
         return new NodeSight(State.UP, 0, hosted, copies);
     }
 
-    /** As the leader of the latest term says that answers now. */
+    /**
+     * Returns the Raft configuration according to this node if it leads, else the reachable leader with the highest
+     * term; null if there is none.
+     */
     private @Nullable Set<String> members(int segment) {
         GroupState own = self.groups().group(segment);
         if (own.leaderReady()) {

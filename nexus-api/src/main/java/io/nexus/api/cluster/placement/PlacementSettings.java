@@ -3,9 +3,9 @@ package io.nexus.api.cluster.placement;
 import java.time.Duration;
 
 /**
- * What an operator may set.
+ * The configurable settings of replica placement.
  *
- * @param members of each segment, where there are so many nodes; the same on all nodes
- * @param rebalanceDelay after which the seats of a node that does not answer go to a spare one
+ * @param members the replication factor, limited by the number of nodes; must be the same on all nodes
+ * @param rebalanceDelay the time after which the replicas of an unreachable node move to a spare node
  */
 public record PlacementSettings(int members, Duration rebalanceDelay) {}

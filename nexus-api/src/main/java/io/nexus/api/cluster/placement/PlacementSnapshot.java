@@ -12,11 +12,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as one node sees it at one moment; what the rules of this package decide on.
+ * One node's view of the cluster at one instant, and the input to all placement decisions.
  *
- * @param nodes by node id; whoever is in the roster
- * @param members of each segment, as its leader says; missing while no leader is heard of
- * @param shutOut who gets no seat for a while, because groups tried in vain to take it in
+ * @param nodes the state of every cluster member, by node id
+ * @param members the Raft configuration of each segment according to its leader; absent while no leader is known
+ * @param shutOut the nodes that {@link PlacementBackoff} currently excludes
  */
 record PlacementSnapshot(
         ClusterPlan plan,
@@ -26,11 +26,11 @@ record PlacementSnapshot(
         Set<String> shutOut) {
 
     /**
-     * One node.
+     * The observed state of one node.
      *
-     * @param silentMillis since it was seen UP; 0 while it is
-     * @param hosted segments whose group runs there
-     * @param copies how far its intact copies are, by segment; missing where it has none
+     * @param silentMillis the time since the node was last UP; 0 while it is UP
+     * @param hosted the segments whose Raft group runs on the node
+     * @param copies the sequence number of each usable replica on the node, by segment
      */
     record NodeSight(State state, long silentMillis, Set<Integer> hosted, Map<Integer, Long> copies) {
         static final NodeSight UNSEEN = new NodeSight(State.SUSPECT, 0, Set.of(), Map.of());
@@ -56,17 +56,20 @@ record PlacementSnapshot(
         return plan.seats().get(segment);
     }
 
-    /** The meta group first. */
+    /** Returns all segments, starting with the meta group. */
     IntStream segments() {
         return plan.groups();
     }
 
-    /** Those that are to have several members: lone ones are never one short. */
+    /** Returns all segments except the single-replica ones. */
     IntStream replicated() {
         return segments().filter(segment -> !plan.isLone(segment));
     }
 
-    /** The node can get a seat: it has a copy to begin with, and nothing that is left of an earlier seat. */
+    /**
+     * Returns whether the node can be assigned a voting replica: it is active, up and not excluded, has a read replica
+     * to start from, and runs no Raft group left over from an earlier assignment.
+     */
     boolean canTake(String nodeId, int segment) {
         NodeSight seen = node(nodeId);
         return standing(nodeId) == NodeStanding.ACTIVE
@@ -76,13 +79,13 @@ record PlacementSnapshot(
                 && !seen.hosted().contains(segment);
     }
 
-    /** Null while no leader is heard of. */
+    /** Returns the segment's Raft configuration; null while no leader is known. */
     @Nullable
     Set<String> membersOf(int segment) {
         return members.get(segment);
     }
 
-    /** A member of the segment that does its part. */
+    /** Returns whether the node is up, runs the segment's Raft group and has a usable replica. */
     boolean serves(String nodeId, int segment) {
         NodeSight node = node(nodeId);
         return node.up() && node.hosted().contains(segment) && node.has(segment);

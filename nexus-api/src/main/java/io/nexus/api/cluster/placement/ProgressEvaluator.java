@@ -12,13 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of that which is under way has come to its end: phases of moves, and nodes on their way in or out. Only what is
- * seen from outside counts, so that whoever leads the meta group next goes on from there. Pure.
+ * Detects when a phase of a replica move has finished or must be abandoned, and when a node has finished joining or
+ * leaving. It uses only state that every node can observe, so a new leader of the meta group continues where the
+ * previous one stopped. The result depends only on the snapshot.
  */
 final class ProgressEvaluator {
-    /** Entries that a joining node's copy may be behind. */
+    /** A joining node is caught up when each of its replicas is at most this many change sets behind. */
     private static final long LEVEL_LAG = 1_000;
-    /** A newcomer that fell silent before it had a vote is not waited for any longer. */
+    /** A move is abandoned if its destination is unreachable for this long before it becomes a voting replica. */
     private static final long PREPARE_SILENT_MILLIS = 15_000;
 
     private final TargetPlacement wantedSeats;
@@ -27,7 +28,7 @@ final class ProgressEvaluator {
         this.wantedSeats = wantedSeats;
     }
 
-    /** The command that records the next end; empty if everything is still on its way. */
+    /** Returns the command that records the next finished step; empty if there is none. */
     Optional<RosterCommand> next(PlacementSnapshot sight) {
         Stream<@Nullable RosterCommand> moves = sight.changes().moves().stream().map(move -> advance(sight, move));
         Stream<@Nullable RosterCommand> nodes =
@@ -65,20 +66,23 @@ final class ProgressEvaluator {
                 && (move.shrinks() || sight.serves(move.to(), move.segment()));
     }
 
-    /** The newcomer is lost: the move ends, so that the seat that the plan gave it can go to another node. */
+    /**
+     * Returns whether the destination is lost. The move must then end, so that the replica can be assigned to another
+     * node.
+     */
     private boolean stranded(PlacementSnapshot sight, SeatMove move) {
         return !move.shrinks()
                 && (sight.standing(move.to()) == NodeStanding.REMOVED || wantedSeats.silentTooLong(sight, move.to()));
     }
 
-    /** The newcomer is to have no seat any more, or no group gets to take it in. */
+    /** Returns whether the destination is no longer active, or is excluded because no Raft group could add it. */
     private static boolean unwanted(PlacementSnapshot sight, SeatMove move) {
         return !move.shrinks()
                 && (sight.standing(move.to()) != NodeStanding.ACTIVE
                         || sight.shutOut().contains(move.to()));
     }
 
-    /** The group has not taken the newcomer in, and the one that was to go is still a member. */
+    /** Returns whether the Raft configuration still lacks the destination and still contains the source. */
     private static boolean isUnchanged(PlacementSnapshot sight, SeatMove move) {
         Set<String> members = sight.membersOf(move.segment());
         return members != null
@@ -86,13 +90,11 @@ final class ProgressEvaluator {
                 && (move.from().isEmpty() || members.contains(move.from()));
     }
 
-    /** A node that does not answer removes its member when it is back. */
+    /** An unreachable source is not waited for: it removes its replica when it returns. */
     private static boolean retired(PlacementSnapshot sight, SeatMove move) {
         PlacementSnapshot.NodeSight from = sight.node(move.from());
         return !from.up() || !from.hosted().contains(move.segment());
     }
-
-    /* --------------- nodes --------------- */
 
     private static @Nullable RosterCommand mark(PlacementSnapshot sight, String node) {
         NodeStanding standing = sight.standing(node);
@@ -118,7 +120,7 @@ final class ProgressEvaluator {
     private static boolean isGone(PlacementSnapshot sight, String node) {
         boolean seated = sight.segments().anyMatch(segment -> {
             Set<String> members = sight.membersOf(segment);
-            if (members == null) { // a lone segment may be without an owner for long, and that is no seat of this node
+            if (members == null) { // a leaderless single-replica segment on another node must not delay this one
                 return !sight.plan().isLone(segment) || sight.seats(segment).contains(node);
             }
             return sight.seats(segment).contains(node) || members.contains(node);

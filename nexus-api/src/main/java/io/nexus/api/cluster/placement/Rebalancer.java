@@ -25,12 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks a few times a second at the cluster. The leader of the meta group, and no other node, proposes what is next:
- * that a phase is over, that a node is in or gone, that a seat moves. All of that is in the meta group's log, and the
- * nodes act on what they read there; so whoever leads next goes on where this one stopped. A leader that was deposed
- * without knowing proposes what the log then refuses: each command names the plan or the phase that it is about.
+ * Drives replica placement. Every node evaluates the cluster four times a second to report degradation, but only the
+ * leader of the meta group proposes commands: to begin a replica move, to end one of its phases, or to complete a
+ * node's join or departure.
  *
- * <p>Threads: one of its own; {@link #degraded} from any.
+ * <p>All progress is recorded in the meta group's log, and nodes act on what they read there, so a new leader continues
+ * where the previous one stopped. A deposed leader does no harm: each command names the topology version, phase or
+ * membership state that it expects, and the state machine rejects it if that has changed.
+ *
+ * <p>Runs on its own thread. {@link #degraded} and {@link #warnings} may be called from any thread.
  */
 public final class Rebalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
@@ -51,10 +54,10 @@ public final class Rebalancer implements AutoCloseable {
     private volatile long notBefore;
 
     /**
-     * What this part of the node needs of the others.
+     * The other components that the rebalancer uses.
      *
-     * @param router gets commands decided by the meta group
-     * @param ids of commands
+     * @param router submits commands to the meta group
+     * @param ids generates command ids
      */
     public record Ports(
             LocalState self,
@@ -85,12 +88,12 @@ public final class Rebalancer implements AutoCloseable {
                 thread.scheduleWithFixedDelay(this::guardedLook, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** What is wrong with the seats, as this node sees it. */
+    /** Returns the under-replicated and unavailable segments as of the latest evaluation. */
     public Degradation degraded() {
         return degraded;
     }
 
-    /** Proposes nothing more. */
+    /** Stops the thread; no further command is proposed. */
     @Override
     public void close() {
         thread.shutdownNow();
@@ -100,7 +103,7 @@ public final class Rebalancer implements AutoCloseable {
         try {
             look();
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("unexpected failure, goes on");
+            LOG.atError().setCause(e).log("Placement evaluation failed and will be retried");
         }
     }
 
@@ -125,7 +128,7 @@ public final class Rebalancer implements AutoCloseable {
 
     private void propose(ClusterChanges before, RosterCommand command) {
         waiting = true;
-        LOG.atInfo().addKeyValue("what", command).log("placement goes on");
+        LOG.atInfo().addKeyValue("what", command).log("Proposing a placement command");
         CompletableFuture<CommandResult> decision =
                 ports.router.submit(META_SEGMENT, ports.ids.getAsLong(), command, System.nanoTime() + SUBMIT_NANOS);
         CompletableFuture<CommandResult> unused = decision.whenComplete((decided, failure) -> {
@@ -135,7 +138,7 @@ public final class Rebalancer implements AutoCloseable {
                 LOG.atInfo()
                         .addKeyValue("what", command)
                         .addKeyValue("why", failure == null ? decided.outcome() : failure)
-                        .log("placement waits");
+                        .log("Placement command failed; pausing before the next proposal");
             } else {
                 count(before, command);
             }
@@ -153,7 +156,7 @@ public final class Rebalancer implements AutoCloseable {
         }
     }
 
-    /** Sentences about {@link #degraded}, for status. */
+    /** Returns the status warnings of {@link #degraded}. */
     public List<String> warnings() {
         return degraded.sentences();
     }

@@ -4,10 +4,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * One thing to do with a group.
+ * One operation on a Raft group, which {@link ReplicaReconciler} runs.
  *
- * @param what in words for the log and the operator
- * @param isOfOthers it changes the members of a group that this node leads, and does not keep it from its own part
+ * @param what a verb phrase that describes the operation, for the log and for status
+ * @param isOfOthers true if the operation changes the configuration or leader of a group that this node leads; its
+ *     failure is then a warning and does not affect this node's readiness
  */
 record ReplicaOperation(String what, int segment, boolean isOfOthers, Supplier<CompletableFuture<?>> start) {
     ReplicaOperation(String what, int segment, Supplier<CompletableFuture<?>> start) {

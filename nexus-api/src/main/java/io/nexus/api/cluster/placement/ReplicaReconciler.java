@@ -35,14 +35,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the groups on this node, and the members of the groups that it leads, what the plan says; one operation at a
- * time.
+ * Reconciles this node with the topology, one operation at a time. It creates and removes local Raft groups, and
+ * changes the configuration of the groups that this node leads.
  *
- * <p>A group that was created here and is gone is never made anew: an empty member under an old node id would have
- * forgotten its votes and what it acknowledged. Such a node must give up its whole disk and come back as another one. A
- * group is removed only when the plan is provably fresh and the group's own leader says that this node has no seat.
+ * <p><b>Safety.</b> A Raft group that was created on this node and then lost is never recreated. An empty replica under
+ * the old node id would have forgotten its votes and the entries that it acknowledged. The operator must empty the data
+ * directory instead, and the node returns with a new id. A local group is removed only if the topology is known to be
+ * recent and the group's leader reports that this node is not in its configuration. {@link #metaLeftover} describes the
+ * one exception.
  *
- * <p>Threads: everything runs on the disk executor, which may block; {@link #problems} may be called from any.
+ * <p>Threads: reconciliation runs on the disk thread and may block. {@link #problems} and {@link #warnings} may be
+ * called from any thread.
  */
 public final class ReplicaReconciler {
     private static final Logger log = LoggerFactory.getLogger(ReplicaReconciler.class);
@@ -68,7 +71,7 @@ public final class ReplicaReconciler {
     private volatile String failedForOthers = "";
     private int turn;
 
-    /** What heartbeats told. */
+    /** The components that hold the results of heartbeats. */
     public record Neighbours(FailureDetector watch, FreshnessTracker freshness) {}
 
     public ReplicaReconciler(
@@ -89,21 +92,21 @@ public final class ReplicaReconciler {
         this.leftoverSince = notBefore;
     }
 
-    /** What keeps this node from doing its part, in sentences for the operator. */
+    /** Returns the reasons why this node is not ready, for the operator. */
     public List<String> problems() {
         return Stream.concat(problems.stream(), Stream.of(failed).filter(text -> !text.isEmpty()))
                 .toList();
     }
 
-    /** Changes of members that do not succeed in groups that this node leads; it does its part all the same. */
+    /** Returns the latest failure to reconfigure a group that this node leads. It does not affect readiness. */
     public List<String> warnings() {
         return Stream.of(failedForOthers).filter(text -> !text.isEmpty()).toList();
     }
 
     /**
-     * Creates the groups of a node that is new in its cluster: empty when the node took another one's seats; when the
-     * cluster is founded, with the members of the founding plan, even if a newer one is known, because all members must
-     * begin with the same configuration. Does nothing on a node that has its groups.
+     * Creates the Raft groups of a node that is new in its cluster, and does nothing on any other node. A node that
+     * enters a running cluster creates empty replicas. At bootstrap, the groups get the configuration of the initial
+     * topology even if a newer one is known, because all replicas must start with the same configuration.
      */
     public CompletableFuture<Void> establish(Executor disk) {
         return CompletableFuture.runAsync(layout::refresh, disk).thenCompose(read -> createAll(disk));
@@ -127,12 +130,14 @@ public final class ReplicaReconciler {
                     identity.keepGroups(seats.mine());
                     identity.founded();
                     identity.keep(layout.current());
-                    log.atInfo().addKeyValue("groups", seats.mine()).log("the groups of this node exist");
+                    log.atInfo().addKeyValue("groups", seats.mine()).log("Created the Raft groups of this node");
                 },
                 disk);
     }
 
-    /** Looks once; called a few times a second on the disk executor. */
+    /**
+     * Starts the next operation if one is needed and none is running. Called a few times a second on the disk thread.
+     */
     public void look() {
         layout.refresh();
         boolean rests = self.nanos().getAsLong() - notBefore < 0;
@@ -142,7 +147,7 @@ public final class ReplicaReconciler {
         TopologyTracker.Moment moment = layout.moment();
         ClusterPlan plan = moment.plan();
         if (!plan.names(self.selfId())) {
-            problems = List.of(outcast("plan version " + plan.version()));
+            problems = List.of(outcast("topology version " + plan.version()));
             return;
         }
         boolean fresh = isFresh(plan);
@@ -162,14 +167,15 @@ public final class ReplicaReconciler {
     }
 
     private static String outcast(String because) {
-        return "this node is not in the cluster any more (" + because
-                + "): it left, was removed, or another one took its"
-                + " address. Stop it; if it is to come back, empty its data directory first";
+        return "this node is no longer a cluster member (" + because
+                + "): it left, was removed, or was replaced at its address. Stop it, and empty its data"
+                + " directory before it joins again";
     }
 
     /**
-     * A node that was away while it was removed has the old plan, and nobody tells it the new one. Who has an older plan
-     * only does not know this node yet.
+     * Detects that this node was removed while it was down. It never receives the new topology, but its peers refuse
+     * its heartbeats. A refusal counts only if the peer's topology is newer; a peer with an older one may not know this
+     * node yet.
      */
     private List<String> refusals(ClusterPlan plan) {
         return neighbours.watch.troubles().stream()
@@ -179,15 +185,13 @@ public final class ReplicaReconciler {
                 .toList();
     }
 
-    /* --------------- what there is to do --------------- */
-
-    /** The founding act goes into the meta group's log first of all. */
+    /** The first task of the meta group's leader is to record the initial topology in the log. */
     private @Nullable ReplicaOperation record(ClusterPlan plan) {
         if (!self.groups().group(META_SEGMENT).leaderReady() || layout.recorded()) {
             return null;
         }
         return new ReplicaOperation(
-                "record the founding",
+                "record the initial topology",
                 META_SEGMENT,
                 () -> router.submit(
                                 META_SEGMENT,
@@ -210,11 +214,11 @@ public final class ReplicaReconciler {
                 .filter(segment -> !hosted(segment) && !created.contains(segment))
                 .findFirst()
                 .map(segment ->
-                        new ReplicaOperation("create an empty member", segment, () -> control.createEmpty(segment)))
+                        new ReplicaOperation("create an empty replica", segment, () -> control.createEmpty(segment)))
                 .orElse(null);
     }
 
-    /** The groups take turns: a change that always fails must not keep the others from theirs. */
+    /** Visits the groups round-robin, so that a change that keeps failing does not starve the others. */
     private @Nullable ReplicaOperation memberChange(ClusterPlan plan) {
         ReplicaOperation next = plan.groups()
                 .mapToObj(group -> self.groups().group((turn + group) % plan.groupCount()))
@@ -233,14 +237,14 @@ public final class ReplicaReconciler {
                 .groups()
                 .filter(segment -> !seats.contains(segment) && hosted(segment) && leaderSaysUnseated(segment))
                 .mapToObj(segment -> new ReplicaOperation(
-                        "remove a group without a seat",
+                        "remove an unassigned replica",
                         segment,
                         () -> control.removeGroup(segment).thenRun(() -> forget(segment))))
                 .findFirst()
                 .orElse(null);
     }
 
-    /** It may get a seat there again one day. */
+    /** Records that the group was removed on purpose, so that the segment can be assigned to this node again. */
     private void forget(int segment) {
         Set<Integer> kept = new TreeSet<>(identity.groups());
         kept.remove(segment);
@@ -248,10 +252,11 @@ public final class ReplicaReconciler {
     }
 
     /**
-     * A node that was away while its seat in the meta group was given to another one never learns so from the log: its
-     * member is told nothing any more. The leader of that group knows the newest plan by itself, and nobody is given a
-     * seat there while such a leftover runs, so its word is enough once it has stood for a while. What is removed stays
-     * on record as lost until the newer plan is here.
+     * Removes a replica of the meta group that was reassigned while this node was down. Such a replica receives no more
+     * log entries, so it can never deliver the recent topology that a normal removal requires. The report of the meta
+     * group's leader is sufficient once it has held for three seconds: that leader has the newest topology, and a node
+     * is not assigned a replica of a group that it still runs. The group stays recorded as lost until the newer
+     * topology arrives.
      */
     private @Nullable ReplicaOperation metaLeftover() {
         GroupState meta = self.groups().group(META_SEGMENT);
@@ -266,7 +271,9 @@ public final class ReplicaReconciler {
         return now - leftoverSince < LEFTOVER_NANOS
                 ? null
                 : new ReplicaOperation(
-                        "remove what is left of the meta group", META_SEGMENT, () -> control.removeGroup(META_SEGMENT));
+                        "remove an obsolete replica of the meta group",
+                        META_SEGMENT,
+                        () -> control.removeGroup(META_SEGMENT));
     }
 
     private boolean leaderSaysUnseated(int segment) {
@@ -278,7 +285,7 @@ public final class ReplicaReconciler {
     }
 
     private void run(ReplicaOperation operation) {
-        log.atInfo().addKeyValue("segment", operation.segment()).log(operation.what());
+        log.atInfo().addKeyValue("segment", operation.segment()).log("Starting to {}", operation.what());
         CompletableFuture<?> started;
         try {
             started = operation.start().get();
@@ -297,9 +304,7 @@ public final class ReplicaReconciler {
         });
     }
 
-    /* --------------- what is here --------------- */
-
-    /** Remembers the groups that run here, and names those that ran once and do not any more. */
+    /** Records the Raft groups that run on this node, and reports those that were created here but no longer run. */
     private List<String> lostGroups(TopologyTracker.Moment moment, boolean fresh) {
         Set<Integer> seats = wanted(moment);
         Set<Integer> kept = new TreeSet<>(identity.groups());
@@ -314,12 +319,15 @@ public final class ReplicaReconciler {
                 .toList();
         return lost.isEmpty()
                 ? List.of()
-                : List.of("the groups of segments " + lost + " were on this node and do not run any more: see the log;"
-                        + " if their files are lost, empty the whole data directory, and this node comes back as a new"
-                        + " one");
+                : List.of("the Raft groups of segments " + lost
+                        + " were created on this node but are not running: see the log. If their files are lost,"
+                        + " empty the whole data directory, and the node rejoins as its own replacement");
     }
 
-    /** True if the plan was the current one a moment ago, and the same at the last look. */
+    /**
+     * Returns whether the topology was at most five seconds stale, with the same version, at this call and the previous
+     * one.
+     */
     private boolean isFresh(ClusterPlan plan) {
         long staleness = neighbours.freshness.stalenessMillis(META_SEGMENT);
         boolean now = layout.recorded() && staleness >= 0 && staleness <= PLAN_FRESH_MILLIS;
@@ -328,7 +336,7 @@ public final class ReplicaReconciler {
         return twice;
     }
 
-    /** Where this node has a seat or is about to get one. */
+    /** Returns the segments that are assigned to this node or are being moved to it. */
     private Set<Integer> wanted(TopologyTracker.Moment moment) {
         Set<Integer> wanted = new TreeSet<>(seats(moment.plan()).mine());
         wanted.addAll(promised(moment));
@@ -336,8 +344,8 @@ public final class ReplicaReconciler {
     }
 
     /**
-     * Where a move is about to give this node a seat that it has not. A group of such a segment that ran here once is
-     * over: its seat went to another node, or the segment was rebuilt without this one.
+     * Returns the segments that are being moved to this node and are not assigned to it yet. An earlier replica of such
+     * a segment on this node is obsolete, not lost: it was reassigned, or the segment was recovered without this node.
      */
     private Set<Integer> promised(TopologyTracker.Moment moment) {
         return moment.changes().moves().stream()

@@ -8,14 +8,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who should have the one seat of each lone segment: whoever has it, until that node is drained or leaves. Then the node
- * that can take it and has the fewest. A node that does not answer keeps it, because nobody else could lead the group
- * without its log. Pure.
+ * Computes the target node of each single-replica segment. The replica stays where it is until its node drains or
+ * leaves, and then moves to the eligible node with the fewest such segments. An unreachable node keeps its replica,
+ * because no other node has the Raft log. All methods are pure.
  */
 final class SingleReplicaPlacement {
     private SingleReplicaPlacement() {}
 
-    /** @param ring the seats of the ring's segments and the meta group */
+    /**
+     * Appends the targets of the single-replica segments.
+     *
+     * @param ring the target assignments of the meta group and of the segments on the hash ring
+     */
     static List<List<String>> addTo(List<List<String>> ring, PlacementSnapshot sight) {
         if (sight.plan().groupCount() == ring.size()) {
             return ring;

@@ -11,10 +11,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who should sit where: the ring over the nodes that keep their seats. A node that was silent for too long is left out,
- * but only if there are enough others: a seat on a silent node is better than none, because it may come back with its
- * disk. So is one that has no seat because no group gets to take it in. A pure function; the last answer is kept, because
- * it is asked for all the time. Used by one thread.
+ * Computes the desired replica assignments from the hash ring of the nodes whose membership state lets them keep
+ * replicas. A node that has been unreachable for longer than the rebalance delay is left out, but only if enough other
+ * nodes remain: a replica on an unreachable node is better than none, because the node may return with its disk. The
+ * same applies to a node without replicas that {@link PlacementBackoff} excludes.
+ *
+ * <p>The result depends only on the snapshot, and is cached because it is requested several times a second. Not
+ * thread-safe.
  */
 final class TargetPlacement {
     private final PlacementSettings settings;
@@ -30,7 +33,9 @@ final class TargetPlacement {
         return settings;
     }
 
-    /** In the form of {@link ClusterPlan#seats}; the plan's own seats if there is nobody to seat. */
+    /**
+     * Returns the target in the form of {@link ClusterPlan#seats}, or the current assignments if no node is eligible.
+     */
     List<List<String>> of(PlacementSnapshot sight) {
         ClusterPlan plan = sight.plan();
         List<String> staying = plan.nodes().stream()
@@ -74,12 +79,12 @@ final class TargetPlacement {
         return sight.node(nodeId).silentMillis() > settings.rebalanceDelay().toMillis();
     }
 
-    /** Members of a segment in a cluster of so many nodes. */
+    /** Returns the number of voting replicas per segment in a cluster of the given size. */
     int membersOf(int nodes) {
         return Math.min(settings.members(), nodes);
     }
 
-    /** As many voters as the cluster should have; silent ones keep their seat where nobody can take it. */
+    /** Returns the target voters of the meta group. An unreachable voter stays if no other node can replace it. */
     private static List<String> metaSeats(HashRing ring, List<String> previous, List<String> staying) {
         int voters = RingPlanner.metaVoters(staying.size());
         Set<String> seats = new LinkedHashSet<>(RingPlanner.metaSeats(ring, voters, previous));

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Consistent hashing: every node has the same number of points on a circle of 2^64 unsigned positions. A point's
- * position depends on the hash seed, the node id and the number of the point alone, so a node's points stay where they
- * are whoever else joins or leaves. Immutable; equal input gives an equal ring whatever the order of the nodes.
+ * A consistent hash ring with 2^64 unsigned positions, on which every node has the same number of points (virtual
+ * nodes). A point's position depends only on the hash seed, the node id and the point's number, so it does not change
+ * when other nodes join or leave. Immutable, and independent of the order in which the nodes are given.
  */
 public final class HashRing {
-    /** Points of each node unless configured otherwise. */
+    /** The default number of points per node. */
     public static final int VIRTUAL_NODES = 150;
 
     private final List<String> nodes;
@@ -26,13 +26,13 @@ public final class HashRing {
     }
 
     /**
-     * The ring of these nodes.
+     * Builds the ring of the given nodes.
      *
-     * @param nodeIds at least one, no duplicates
+     * @param nodeIds at least one id, without duplicates
      */
     public static HashRing of(long hashSeed, int virtualNodes, Collection<String> nodeIds) {
         if (virtualNodes < 1) {
-            throw new IllegalArgumentException("virtual nodes " + virtualNodes + " is not positive");
+            throw new IllegalArgumentException("the number of virtual nodes must be positive, but is " + virtualNodes);
         }
         List<String> nodes = nodeIds.stream().sorted().distinct().toList();
         if (nodes.isEmpty() || nodes.size() != nodeIds.size()) {
@@ -49,12 +49,12 @@ public final class HashRing {
         return new HashRing(nodes, List.of(points));
     }
 
-    /** Node ids in ascending order. */
+    /** Returns the node ids in ascending order. */
     public List<String> nodes() {
         return nodes;
     }
 
-    /** All nodes in the order in which they are first met clockwise from a position, that position included. */
+    /** Returns all nodes in the order of their first point clockwise from the position, inclusive. */
     public List<String> clockwiseFrom(long position) {
         Set<String> met = new LinkedHashSet<>();
         int start = firstAtOrAfter(position);
@@ -78,7 +78,7 @@ public final class HashRing {
         return low % points.size();
     }
 
-    /** Two nodes at one position are met in the order of their ids. */
+    /** A virtual node. Points at the same position are ordered by node id. */
     private record Point(long position, String node) {
         static final Comparator<Point> CLOCKWISE = Comparator.<Point>comparingLong(
                         point -> point.position() ^ Long.MIN_VALUE)

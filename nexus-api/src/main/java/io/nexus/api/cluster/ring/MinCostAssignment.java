@@ -3,15 +3,19 @@ package io.nexus.api.cluster.ring;
 import java.util.Arrays;
 
 /**
- * Gives each of some rows a number of distinct columns, none of which may be used more often than its capacity, at the
- * lowest total cost, and spreads them evenly: successive cheapest paths through the flow network source → row → column → sink. Small inputs
- * only (tens of rows and columns). Deterministic: ties go to the lower row, then the lower column.
+ * Assigns a fixed number of distinct columns to each row at minimum total cost, while using each column between a lower
+ * and an upper number of times. It solves this as a minimum-cost flow, by successive shortest paths through the network
+ * source → row → column → sink. Suitable only for small inputs (tens of rows and columns). Deterministic: ties go to
+ * the lower row, then the lower column.
  */
 final class MinCostAssignment {
-    /** Not to be chosen at any price. */
+    /** The cost of a pair that must never be chosen. */
     static final long FORBIDDEN = Long.MAX_VALUE;
 
-    /** Dearer than all other costs of a solution together: nobody gets one too few where it can be helped. */
+    /**
+     * The bonus for using a column that is below its floor. It exceeds the total cost of any solution, so floors take
+     * priority.
+     */
     private static final long TOO_FEW = 1L << 44;
 
     private static final long INFINITE = Long.MAX_VALUE / 4;
@@ -31,10 +35,12 @@ final class MinCostAssignment {
     }
 
     /**
-     * @param cost by row and column, not negative, below 2^35, or {@link #FORBIDDEN}
-     * @param columnFloor columns are used so often at least, before cost counts; less only where there is no such choice
-     * @return which columns each row got
-     * @throws IllegalArgumentException if there is no such choice
+     * Computes the assignment.
+     *
+     * @param cost the cost by row and column: from 0 to below 2^35, or {@link #FORBIDDEN}
+     * @param columnFloor the minimum number of uses of each column, which is met regardless of cost whenever possible
+     * @return the chosen columns of each row
+     * @throws IllegalArgumentException if no assignment fits the capacities
      */
     static boolean[][] choose(long[][] cost, int columnsPerRow, int columnFloor, int columnCapacity) {
         MinCostAssignment seats = new MinCostAssignment(cost, columnFloor, columnCapacity);
@@ -46,7 +52,10 @@ final class MinCostAssignment {
         return seats.chosen;
     }
 
-    /** One more column for the row; rows served before may change columns on the way, but keep their number. */
+    /**
+     * Assigns one more column to the row along a shortest augmenting path. Other rows may swap columns but keep their
+     * count.
+     */
     private void addColumnTo(int row) {
         long[] rowCost = filled(cost.length);
         long[] columnCost = filled(columnUse.length);
@@ -91,7 +100,7 @@ final class MinCostAssignment {
         return shorter;
     }
 
-    /** A row that gives a chosen column back saves its cost. */
+    /** Relaxes the reverse edges: a row that gives up a chosen column saves that column's cost. */
     private void relaxRows(long[] rowCost, long[] columnCost, int[] rowFrom) {
         for (int row = 0; row < rowCost.length; row++) {
             for (int column = 0; column < columnCost.length; column++) {
@@ -116,7 +125,7 @@ final class MinCostAssignment {
             }
         }
         if (best < 0) {
-            throw new IllegalArgumentException("no choice within the capacities");
+            throw new IllegalArgumentException("no assignment fits the column capacities");
         }
         return best;
     }

@@ -3,9 +3,9 @@ package io.nexus.api.cluster.ring;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The hash that puts things on the ring: FNV-1a with 64 bits over the seed (eight bytes, big-endian), then the text in
- * UTF-8, then eight bytes of a number, finished with MurmurHash3's 64-bit mixer so that neighbours in name are not
- * neighbours on the ring. Part of a cluster's hard settings: the test vectors in {@code HashRingTest} must never change.
+ * The hash function of the ring: 64-bit FNV-1a over the seed (eight bytes, big-endian), the text in UTF-8 and a number
+ * (eight bytes, big-endian). MurmurHash3's 64-bit finalizer then spreads similar inputs around the ring. Placement in
+ * existing clusters depends on this function, so the test vectors in {@code HashRingTest} must never change.
  */
 final class RingHash {
     private static final long OFFSET_BASIS = 0xcbf29ce484222325L;

@@ -6,16 +6,19 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Who sits where: for each segment the nodes met first clockwise from the start of its arc, as long as no node gets
- * more than its share, nor less. The share is ⌊S·R/N⌋ to ⌈S·R/N⌉ seats, and ⌊S/N⌋ to ⌈S/N⌉ segments to own by
- * preference (a few less where the nodes that may own are the wrong ones). Among all placements within the shares the one with the fewest moves from the previous placement is taken, and among those the one that
- * follows the ring most closely. Pure: equal input gives an equal plan.
+ * Assigns voting replicas and preferred leaders to nodes. Each segment prefers the first nodes clockwise from the start
+ * of its arc, subject to balance. With S segments, R replicas per segment and N nodes, each node gets ⌊S·R/N⌋ to
+ * ⌈S·R/N⌉ replicas. It is the preferred leader of ⌊S/N⌋ to ⌈S/N⌉ segments, or slightly fewer if the replica assignment
+ * does not allow that.
+ *
+ * <p>Among the balanced placements, the planner chooses the one with the fewest moves from the previous placement, and
+ * among those the one closest to the ring order. The result is deterministic.
  */
 public final class RingPlanner {
-    /** Members of each segment unless configured otherwise or there are fewer nodes. */
+    /** The default replication factor. */
     public static final int MEMBERS = 3;
 
-    /** Dearer than any detour around the ring, so that moves are counted first. */
+    /** The cost of moving a replica. It exceeds any distance along the ring, so minimizing moves takes priority. */
     private static final long MOVE = 1L << 32;
 
     private final HashRing ring;
@@ -31,35 +34,40 @@ public final class RingPlanner {
     }
 
     /**
-     * Seats for a new cluster: index = segment, 0 is the meta group; node ids, preferred owner first.
+     * Returns the assignments for a new cluster, indexed by segment (0 is the meta group). Each is a list of node ids
+     * with the preferred leader first.
      *
-     * @param members of each segment, positive; never more than there are nodes
+     * @param members the replication factor, which must be positive and is limited to the number of nodes
      */
     public static List<List<String>> seats(HashRing ring, int segmentCount, int members) {
         return seats(ring, segmentCount, members, List.of());
     }
 
-    /** Seats after the roster changed. {@code previous} has the form of the answer, or is empty. */
+    /** Returns the assignments after a membership change. {@code previous} has the form of the result, or is empty. */
     public static List<List<String>> seats(HashRing ring, int segmentCount, int members, List<List<String>> previous) {
         if (members < 1) {
-            throw new IllegalArgumentException("members " + members + " is not positive");
+            throw new IllegalArgumentException("the replication factor must be positive, but is " + members);
         }
         if (!previous.isEmpty() && previous.size() != segmentCount + 1) {
-            throw new IllegalArgumentException(
-                    "previous seats for " + previous.size() + " groups, expected " + (segmentCount + 1));
+            throw new IllegalArgumentException("the previous assignments cover " + previous.size()
+                    + " Raft groups, expected " + (segmentCount + 1));
         }
         return new RingPlanner(ring, segmentCount, members, previous).plan();
     }
 
-    /** Voters of the meta group: an odd number, because an even one stands no more failures than one less. */
+    /**
+     * Returns the number of voters in the meta group. It is odd, because an even number tolerates no more failures than
+     * the odd number below it.
+     */
     public static int metaVoters(int nodeCount) {
         return nodeCount < 3 ? 1 : nodeCount < 5 ? 3 : 5;
     }
 
     /**
-     * Who votes in the meta group: voters that are still there stay, the rest are met clockwise from position 0.
+     * Chooses the voters of the meta group. Previous voters that are still on the ring stay, and the rest are taken
+     * clockwise from position 0.
      *
-     * @param voters wanted; fewer if there are not so many nodes
+     * @param voters the desired number, limited to the number of nodes
      */
     public static List<String> metaSeats(HashRing ring, int voters, List<String> previous) {
         List<String> seats = new ArrayList<>(previous);
@@ -70,12 +78,12 @@ public final class RingPlanner {
         return List.copyOf(seats.subList(0, Math.min(voters, seats.size())));
     }
 
-    /** The most seats in segments that a node may get. */
+    /** Returns the maximum number of voting replicas per node, not counting the meta group. */
     public static int seatShare(int segmentCount, int members, int nodeCount) {
         return ceilDiv(segmentCount * Math.min(members, nodeCount), nodeCount);
     }
 
-    /** The most segments that a node may be the preferred owner of. */
+    /** Returns the maximum number of segments of which one node is the preferred leader. */
     public static int ownerShare(int segmentCount, int nodeCount) {
         return ceilDiv(segmentCount, nodeCount);
     }
@@ -129,7 +137,7 @@ public final class RingPlanner {
         return previous.isEmpty() ? List.of() : previous.get(segment);
     }
 
-    /** The owner, then the others as the walk meets them. */
+    /** Returns the preferred leader, followed by the other assigned nodes in ring order. */
     private List<String> inOrder(List<String> walk, boolean[] seated, boolean[] owner) {
         List<String> nodes = ring.nodes();
         return walk.stream()

@@ -3,8 +3,8 @@ package io.nexus.api.cluster.ring;
 import java.math.BigInteger;
 
 /**
- * The circle of 2^64 positions cut into S equal arcs, one for each segment: segment 1 begins at 0, the next where the
- * one before ends. Positions are unsigned.
+ * Divides the ring's 2^64 unsigned positions into equal arcs, one per segment. Segment 1 starts at position 0, and each
+ * further segment starts where the previous one ends.
  */
 public record SegmentArcs(int segmentCount) {
     private static final BigInteger CIRCLE = BigInteger.ONE.shiftLeft(Long.SIZE);
@@ -15,20 +15,23 @@ public record SegmentArcs(int segmentCount) {
         }
     }
 
-    /** First position of the arc. */
+    /** Returns the first position of the segment's arc. */
     public long start(int segment) {
         if (segment < 1 || segment > segmentCount) {
-            throw new IllegalArgumentException("segment " + segment + " is not within 1 to " + segmentCount);
+            throw new IllegalArgumentException("segment " + segment + " is not between 1 and " + segmentCount);
         }
         return boundary(segment - 1);
     }
 
-    /** First position after the arc; 0 for the last one, where the circle closes. */
+    /** Returns the first position after the segment's arc; 0 for the last segment, where the ring wraps around. */
     public long end(int segment) {
         return segment == segmentCount ? 0 : start(segment + 1);
     }
 
-    /** Rounded up: the first position p with ⌊p·S/2^64⌋ equal to the arc's number, by which pools are placed. */
+    /**
+     * Returns the first position p for which ⌊p·S/2^64⌋ equals {@code arc}. Pools are mapped to segments by that
+     * formula, hence the rounding up.
+     */
     private long boundary(int arc) {
         BigInteger count = BigInteger.valueOf(segmentCount);
         return CIRCLE.multiply(BigInteger.valueOf(arc))

@@ -33,7 +33,9 @@ final class FoundingProperties {
                             .as(note)
                             .anySatisfy(reason -> assertThat(reason)
                                     .containsAnyOf(
-                                            "empty their data directories", "waits for", "no majority of the peers")));
+                                            "empty their data directories",
+                                            "waiting for",
+                                            "no majority of the peers")));
         }
     }
 

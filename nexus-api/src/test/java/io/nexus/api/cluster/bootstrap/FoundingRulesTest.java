@@ -29,12 +29,11 @@ final class FoundingRulesTest {
         assertThat(peers.action()).isEqualTo(Action.WAIT);
         assertThat(peers.reasons())
                 .containsExactly(
-                        "the nodes at n1:9002 and n2:9002 are both called b: give each a cluster.peer_id of its"
-                                + " own");
+                        "the nodes at n1:9002 and n2:9002 are both named b: give each a unique" + " cluster.peer_id");
         assertThat(judge("b", terms.self().name()).reasons())
                 .singleElement()
                 .asString()
-                .startsWith("the nodes at n0:9002 and n2:9002 are both called");
+                .startsWith("the nodes at n0:9002 and n2:9002 are both named");
     }
 
     private Verdict judge(String nameOfN1, String nameOfN2) {

@@ -143,8 +143,8 @@ final class FoundingTest {
         // These nodes have no meta group to ask; what matters here is what the blank node does not do.
         await("asks for its seats")
                 .atMost(LONG)
-                .untilAsserted(() ->
-                        assertThat(nodes.get(0).reasons()).anyMatch(reason -> reason.contains("asks for the seats")));
+                .untilAsserted(() -> assertThat(nodes.get(0).reasons())
+                        .anyMatch(reason -> reason.contains("waiting to replace the node")));
         assertThat(clusters()).isEqualTo(before);
         assertThat(nodes.get(0).plan()).isNull();
     }
@@ -202,7 +202,7 @@ final class FoundingTest {
         await("the alias")
                 .atMost(LONG)
                 .untilAsserted(() -> assertThat(nodes.get(0).reasons())
-                        .anyMatch(reason -> reason.contains("says that its address is " + all.get(0))));
+                        .anyMatch(reason -> reason.contains("advertises the address " + all.get(0))));
     }
 
     private void create(int count) {

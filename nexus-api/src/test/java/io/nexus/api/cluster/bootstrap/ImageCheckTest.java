@@ -61,7 +61,7 @@ final class ImageCheckTest {
         reply.setTold(last.toBuilder().setCount(last.getCount() + 1));
         assertThat(check.judge(List.of(reply.build())))
                 .hasValueSatisfying(refused -> assertThat(refused)
-                        .hasMessageContaining("mark 2 of its run 1")
+                        .hasMessageContaining("mark 2 of run 1 from this node")
                         .hasMessageContaining("old copy"));
     }
 

@@ -110,7 +110,7 @@ final class OldImageIntegrationTest {
                     .singleElement()
                     .asString()
                     .startsWith("node " + VICTIM)
-                    .contains("This node stays out", "node-0, node-1", "docs/operations/disaster-recovery.md");
+                    .contains("This node refuses to run", "node-0, node-1", "docs/operations/disaster-recovery.md");
         }
     }
 
@@ -142,7 +142,7 @@ final class OldImageIntegrationTest {
                 .hasSize(count)
                 .allSatisfy(text -> assertThat(text)
                         .startsWith("node " + VICTIM)
-                        .contains("The data directory is older than this node", "does not know", "empty the data"));
+                        .contains("The data directory was rolled back", "lacks that mark", "empty the data"));
     }
 
     private static void createPool(LocalNodes nodes) {

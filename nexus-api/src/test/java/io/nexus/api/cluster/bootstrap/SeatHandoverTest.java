@@ -115,7 +115,7 @@ final class SeatHandoverTest {
     void replace_anotherNodeAtTheAddress_isRefused() {
         hello = CompletableFuture.completedFuture(
                 HelloReply.newBuilder().setNode(TopologyMapper.toWire(lost)).build());
-        assertRefused(fresh, "another node than the one that asks");
+        assertRefused(fresh, "a node other than the requester");
         hello = CompletableFuture.failedFuture(new TimeoutException());
         assertRefused(fresh, "timeout");
     }

@@ -69,7 +69,7 @@ final class DataDirectoryTest {
     void accept_secondPlan_breaksAnInvariant() {
         withIdentity(identity -> {
             identity.accept(plan(identity, 3));
-            assertThatThrownBy(() -> identity.accept(plan(identity, 1))).hasMessageContaining("second plan");
+            assertThatThrownBy(() -> identity.accept(plan(identity, 1))).hasMessageContaining("second topology");
             assertThatThrownBy(() -> identity.replace(plan(identity, 1))).hasMessageContaining("second cluster");
             return null;
         });
@@ -101,7 +101,7 @@ final class DataDirectoryTest {
         Files.delete(root.resolve("store/rows"));
         assertThatThrownBy(() -> open(TestTerms.SETTINGS))
                 .hasMessageContaining("store")
-                .hasMessageContaining("lost what it promised");
+                .hasMessageContaining("lost durable state");
         Files.createFile(root.resolve("store/rows"));
         Files.delete(root.resolve("raft/log"));
         assertThatThrownBy(() -> open(TestTerms.SETTINGS)).hasMessageContaining("raft");

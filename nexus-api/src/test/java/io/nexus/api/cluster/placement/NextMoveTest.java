@@ -84,7 +84,7 @@ final class NextMoveTest {
         assertThat(degraded().sentences())
                 .singleElement()
                 .asString()
-                .contains("as far as this node sees", "[0, 1]", "no majority", "cut off", "b, c", "segment recover");
+                .contains("as seen from this node", "[0, 1]", "no majority", "cut off", "b, c", "segment recover");
     }
 
     @Test
@@ -96,7 +96,7 @@ final class NextMoveTest {
         assertThat(degraded().sentences())
                 .singleElement()
                 .asString()
-                .contains("these are down: b, c.", "without a usable replica of some of them: a.");
+                .contains("these nodes are down: b, c.", "without a usable replica of some of them: a.");
     }
 
     @Test
@@ -115,7 +115,7 @@ final class NextMoveTest {
         assertThat(degraded().segments()).containsExactly(0, 1);
         assertThat(degraded().sentences())
                 .hasSize(2)
-                .anySatisfy(text -> assertThat(text).contains("node c is there but not ready", "[1]"))
+                .anySatisfy(text -> assertThat(text).contains("node c is up but not ready", "[1]"))
                 .noneMatch(text -> text.contains("no majority"));
     }
 
@@ -127,10 +127,12 @@ final class NextMoveTest {
         nodes.remove("d");
         assertThat(degraded().segments()).containsExactly(0, 1);
         assertThat(degraded().sentences())
-                .anySatisfy(text ->
-                        assertThat(text).contains("segments [1]", "fewer members", "b, c", "nexus remove --dead"));
+                .anySatisfy(text -> assertThat(text)
+                        .contains("segments [1]", "fewer voting replicas", "b, c", "nexus remove --dead"));
         up("b", 0);
-        assertThat(degraded().sentences()).as("its turn comes").noneMatch(text -> text.contains("fewer members"));
+        assertThat(degraded().sentences())
+                .as("its turn comes")
+                .noneMatch(text -> text.contains("fewer voting replicas"));
     }
 
     @Test

@@ -87,6 +87,9 @@ final class SeatKeeperFoundingTest extends KeptSeats {
         outcome = Outcome.Rejected.because(Reason.INVALID_FIELD, "another cluster");
         groups.leads(0, 1, SELF, founding.seats().get(0));
         keeper.look();
-        assertThat(keeper.problems()).singleElement().asString().contains("record the founding", "another cluster");
+        assertThat(keeper.problems())
+                .singleElement()
+                .asString()
+                .contains("record the initial topology", "another cluster");
     }
 }

@@ -190,7 +190,7 @@ final class SeatKeeperTest extends KeptSeats {
         watch.watch(List.of(founding.nodes().get(1).nodeId()));
         watch.missed(founding.nodes().get(1).nodeId(), "node x is not in the roster of plan version 9");
         keeper.look();
-        assertThat(keeper.problems()).singleElement().asString().contains("not in the cluster any more", "9");
+        assertThat(keeper.problems()).singleElement().asString().contains("no longer a cluster member", "9");
     }
 
     @Test
@@ -285,7 +285,7 @@ final class SeatKeeperTest extends KeptSeats {
         record(TestPlans.replaced(founding, SELF, TestPlans.entry("n0:9002")), 2);
         keeper.look();
         assertThat(done).isEmpty();
-        assertThat(keeper.problems()).singleElement().asString().contains("not in the cluster any more");
+        assertThat(keeper.problems()).singleElement().asString().contains("no longer a cluster member");
     }
 
     @Test
