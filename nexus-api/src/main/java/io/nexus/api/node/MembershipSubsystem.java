@@ -110,7 +110,8 @@ public final class MembershipSubsystem implements AutoCloseable {
                 nodeId -> NodeEntry.nameOf(nodeId, base.topology.current().nodes()));
         FreshnessTracker freshness = new FreshnessTracker(self::position, self.nanos());
         HeartbeatTransport transport = new DiskMarkTransport(
-                new GrpcHeartbeatTransport(base.channels, base.topology.current().clusterId(), settings.timeout()),
+                new GrpcHeartbeatTransport(
+                        base.channels, base.topology.current().clusterId(), settings.timeout()),
                 marks,
                 base.bootstrap.oldDisks(),
                 base.topology::current,

@@ -73,7 +73,8 @@ final class ConfigurationChangePlanner {
                     : null;
         }
         return old != null && members.containsAll(seated) && othersHaveTheRows(state, old)
-                ? ReplicaOperation.ofOthers("remove a voting replica", segment, () -> control.removeMember(segment, old))
+                ? ReplicaOperation.ofOthers(
+                        "remove a voting replica", segment, () -> control.removeMember(segment, old))
                 : null;
     }
 
