@@ -36,6 +36,9 @@ import io.nexus.api.transport.http.route.RecordRoutes;
 import io.nexus.api.transport.http.route.Routes;
 import io.nexus.api.transport.http.route.ShortRoutes;
 import io.nexus.api.transport.http.route.VerifyRoutes;
+import io.nexus.api.transport.radius.RadiusAccess;
+import io.nexus.api.transport.radius.RadiusAccounting;
+import io.nexus.api.transport.radius.RadiusSessions;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.Keyspace;
 import java.net.InetSocketAddress;
@@ -208,7 +211,7 @@ public final class HttpServer implements AutoCloseable {
         new HistoryRoutes(services.lookups(), services.allocations().outlooks()).register(routes);
         new RecordRoutes(services.records()).register(routes);
         new CatalogueRoutes(services.catalogue()).register(routes);
-        new RadiusRoutes(services).register(routes);
+        radiusRoutes().register(routes);
         new VerifyRoutes(services.verifications()).register(routes);
         new KeyRoutes(services.keyspace()).register(routes);
         new OperationsRoutes(services.cluster(), meters).register(routes);
@@ -219,6 +222,19 @@ public final class HttpServer implements AutoCloseable {
         config.routes.after(this::measure);
         config.routes.exception(HttpResponseException.class, HttpServer::routingError);
         config.routes.exception(Exception.class, HttpServer::fault);
+    }
+
+    private RadiusRoutes radiusRoutes() {
+        RadiusSessions sessions = new RadiusSessions(services.records(), services.clock());
+        return new RadiusRoutes(
+                new RadiusAccess(services.allocations(), services.pools(), services.catalogue(), sessions),
+                new RadiusAccounting(
+                        services.allocations(),
+                        services.lookups(),
+                        services.pools(),
+                        services.gateways(),
+                        sessions,
+                        services.clock()));
     }
 
     /** @param http as Javalin makes it: takes every URI that can be decoded, so ids may have encoded slashes */

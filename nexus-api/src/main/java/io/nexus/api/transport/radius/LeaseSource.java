@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaseSeconds in a group that of its pool with the shortest leases, because it sets the BNG's report interval
  * @param requested a static address that the RADIUS server has chosen; null for any
  */
-public record LeaseSource(
+record LeaseSource(
         String id,
         List<String> poolIds,
         String space,

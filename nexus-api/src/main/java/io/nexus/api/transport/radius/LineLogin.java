@@ -5,13 +5,14 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.read.StoredUnit;
+import io.nexus.api.transport.radius.RadiusReply.Given;
 import io.nexus.api.transport.radius.packet.ClassAttribute;
 import io.nexus.api.transport.radius.packet.PacketIdentity;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
-import io.nexus.api.transport.radius.packet.RadiusReply.Given;
 import io.nexus.api.transport.radius.packet.Subscriber;
 import io.nexus.statemachine.allocator.LineOccupancy;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
@@ -168,9 +169,12 @@ final class LineLogin implements LoginTransaction {
 
     @Override
     public CompletableFuture<String> commit(List<Given> given, long deadlineNanos) {
+        List<Allocation> allocations =
+                given.stream().map(lease -> lease.holding().allocation()).toList();
         return sessions.loggedIn(packet, given, deadlineNanos)
-                .thenApply(recorded ->
-                        given.isEmpty() ? "" : ClassAttribute.of(login, given).value());
+                .thenApply(recorded -> given.isEmpty()
+                        ? ""
+                        : ClassAttribute.of(login, allocations).value());
     }
 
     /** Equal for retransmissions on every node, so that the BNG may use the Class of any of their answers. */

@@ -25,10 +25,6 @@ public record LoginOptions(
         poolIds = List.copyOf(poolIds);
     }
 
-    public static LoginOptions of(List<String> poolIds) {
-        return new LoginOptions(poolIds, "", false, true, null, null);
-    }
-
     LoginPolicy policy(@Nullable IspSpec isp) {
         LoginPolicy ofIsp = isp == null ? LoginPolicy.DEFAULT : isp.loginPolicy();
         return new LoginPolicy(

@@ -1,7 +1,7 @@
 package io.nexus.api.transport.radius;
 
 import io.nexus.api.service.allocation.AllocationService.Granted;
-import io.nexus.api.transport.radius.packet.RadiusReply.Given;
+import io.nexus.api.transport.radius.RadiusReply.Given;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

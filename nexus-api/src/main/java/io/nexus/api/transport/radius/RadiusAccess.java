@@ -8,9 +8,8 @@ import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.transport.radius.RadiusReply.Given;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
-import io.nexus.api.transport.radius.packet.RadiusReply;
-import io.nexus.api.transport.radius.packet.RadiusReply.Given;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
@@ -44,12 +43,6 @@ public final class RadiusAccess {
         this.catalogue = catalogue;
         this.sessions = sessions;
         this.selector = new LeaseSourceSelector(pools, catalogue, allocations.lineLeases());
-    }
-
-    /** With the default options. */
-    public CompletableFuture<Map<String, List<String>>> accept(
-            RadiusPacket packet, List<String> poolIds, long deadlineNanos) {
-        return accept(packet, LoginOptions.of(poolIds), deadlineNanos);
     }
 
     /** Returns the attributes of the Access-Accept, or none for a user whom Nexus does not serve. */

@@ -1,7 +1,6 @@
 package io.nexus.api.transport.radius;
 
 import io.nexus.api.transport.radius.packet.RadiusPacket;
-import io.nexus.api.transport.radius.packet.RadiusReply;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.IspSpec;

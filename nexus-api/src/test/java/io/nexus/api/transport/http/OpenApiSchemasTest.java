@@ -10,6 +10,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.service.record.RecordField;
 import io.nexus.api.service.record.RecordKind;
+import io.nexus.api.transport.http.json.OpenApiDocument;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.HashringResponse;

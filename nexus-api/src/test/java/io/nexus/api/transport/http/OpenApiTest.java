@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.javalin.http.HandlerType;
 import io.nexus.api.error.StatusTable;
+import io.nexus.api.transport.http.json.OpenApiDocument;
 import io.nexus.statemachine.model.Reason;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.ParseOptions;

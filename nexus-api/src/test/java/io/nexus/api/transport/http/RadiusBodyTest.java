@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.transport.http.json.JsonFields;
+import io.nexus.api.transport.http.json.RadiusJson;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The ways in which versions and builds of rlm_rest write octets. */
 class RadiusBodyTest {
     private static Map<String, List<String>> attributes(byte[] body) {
-        return JsonFields.parsePacket(body).attributes();
+        return RadiusJson.parseAttributes(body);
     }
 
     private static String user(byte[] body) {

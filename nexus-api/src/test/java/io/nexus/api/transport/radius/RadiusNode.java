@@ -56,7 +56,7 @@ final class RadiusNode implements AutoCloseable {
 
     /** Gives one attribute of the reply. */
     String login(RadiusPacket packet, String pool, String attribute) {
-        return access.accept(packet, List.of(pool), LocalCluster.deadline())
+        return access.accept(packet, options(List.of(pool)), LocalCluster.deadline())
                 .join()
                 .get(attribute)
                 .get(0);
@@ -64,7 +64,11 @@ final class RadiusNode implements AutoCloseable {
 
     /** From the pools of the ISP that has the realm. */
     void loginByRealm(RadiusPacket packet) {
-        access.accept(packet, List.of(), LocalCluster.deadline()).join();
+        access.accept(packet, options(List.of()), LocalCluster.deadline()).join();
+    }
+
+    private static LoginOptions options(List<String> poolIds) {
+        return new LoginOptions(poolIds, "", false, true, null, null);
     }
 
     List<AllocationView> held(String subscriber) {

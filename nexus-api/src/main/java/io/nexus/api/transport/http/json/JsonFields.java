@@ -8,12 +8,9 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.nexus.api.error.Problem;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,19 +63,15 @@ public final class JsonFields {
     }
 
     public static JsonFields parse(byte[] body) {
-        return parse(body, MAPPER);
+        return new JsonFields(parseObject(body, MAPPER));
     }
 
-    /**
-     * A packet as RADIUS servers write it: an attribute that is not in their dictionary stands there as often as the
-     * gateway sent it. Each octet becomes one character, whether it was escaped or not: FreeRADIUS leaves octets above 127
-     * unescaped where C's char is unsigned, as on ARM, even if they are not UTF-8.
-     */
-    public static JsonFields parsePacket(byte[] body) {
-        return parse(new String(body, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.UTF_8), REPEATING);
+    /** Parses a JSON object under the same limits. If a name occurs several times, its last value counts. */
+    static JsonNode parseAllowingDuplicates(byte[] body) {
+        return parseObject(body, REPEATING);
     }
 
-    private static JsonFields parse(byte[] body, JsonMapper mapper) {
+    private static JsonNode parseObject(byte[] body, JsonMapper mapper) {
         JsonNode node;
         try {
             node = mapper.readTree(body);
@@ -96,7 +89,7 @@ public final class JsonFields {
         if (!node.isObject()) {
             throw wrong(BODY, "is %s: a JSON object is expected", kind(node));
         }
-        return new JsonFields(node);
+        return node;
     }
 
     private JsonNode ask(String field) {
@@ -193,36 +186,6 @@ public final class JsonFields {
         return texts;
     }
 
-    /**
-     * Every field as texts, whatever it is: {@code "a": 1}, {@code "a": [1, 2]} and {@code "a": {"value": [1, 2]}} alike,
-     * as RADIUS servers write attributes. Values of the type {@code octets} are returned in {@code 0x} hex, although
-     * FreeRADIUS 3.2.5 and later write them like strings. {@code "a": {"hex": "6100"}} gives a string by its octets.
-     */
-    public Map<String, List<String>> attributes() {
-        Map<String, List<String>> attributes = new TreeMap<>();
-        object.properties().forEach(field -> {
-            JsonNode node = field.getValue().isObject() ? field.getValue().path("value") : field.getValue();
-            String hex = field.getValue().path("hex").asText();
-            if (hex.matches("(?:\\p{XDigit}{2})++")) {
-                node = TextNode.valueOf(new String(HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1));
-            }
-            boolean isOctets = field.getValue().path("type").asText().equals("octets");
-            List<String> values = new ArrayList<>();
-            (node.isArray() ? node : MAPPER.createArrayNode().add(node)).forEach(value -> {
-                require(value.isValueNode(), field.getKey(), "a value or an array of values", value);
-                values.add(isOctets ? inHex(value.asText("")) : value.asText(""));
-            });
-            attributes.put(field.getKey(), values);
-        });
-        return attributes;
-    }
-
-    private static String inHex(String octets) {
-        return octets.isEmpty() || octets.matches("0x(?:\\p{XDigit}{2})*+")
-                ? octets
-                : "0x" + HexFormat.of().formatHex(octets.getBytes(StandardCharsets.ISO_8859_1));
-    }
-
     /** 0 if it is missing, under its other names too. */
     public long whole(String field) {
         JsonNode node = ask(field);
@@ -292,7 +255,7 @@ public final class JsonFields {
         return node.isMissingNode() || node.isNull();
     }
 
-    private static void require(boolean holds, String field, String expected, JsonNode node) {
+    static void require(boolean holds, String field, String expected, JsonNode node) {
         if (!holds) {
             throw wrong(field, "must be %s, not %s", expected, kind(node));
         }

@@ -86,9 +86,9 @@ public final class ApiV1Routes {
     /* --------------- pools --------------- */
 
     private void listPools(Exchange exchange) {
-        String space = exchange.query("space");
+        String space = exchange.queryOrEmpty("space");
         exchange.answer(
-                poolReader.list(space == null ? "" : space, exchange.freshness(), exchange.deadlineNanos()),
+                poolReader.list(space, exchange.freshness(), exchange.deadlineNanos()),
                 seen -> exchange.json(200, ApiV1Json.pools(seen.pools()).setAll(exchange.asOf(seen.asOf()))));
     }
 
@@ -215,13 +215,9 @@ public final class ApiV1Routes {
     }
 
     private void getByAddress(Exchange exchange) {
-        String space = exchange.query("space");
+        String space = exchange.queryOrEmpty("space");
         exchange.answer(
-                lookups.byAddress(
-                        exchange.path("ip"),
-                        space == null ? "" : space,
-                        exchange.freshness(),
-                        exchange.deadlineNanos()),
+                lookups.byAddress(exchange.path("ip"), space, exchange.freshness(), exchange.deadlineNanos()),
                 found -> found(exchange, found, false));
     }
 

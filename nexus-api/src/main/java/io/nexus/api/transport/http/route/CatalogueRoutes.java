@@ -75,7 +75,7 @@ public final class CatalogueRoutes {
     private void getGroup(Exchange exchange) {
         exchange.answer(groups.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), seen -> {
             GroupView group = seen.groups().get(0);
-            tag(exchange, group);
+            exchange.etag(group.entry().revision());
             exchange.json(200, CatalogueJson.group(group).setAll(exchange.asOf(seen.asOf())));
         });
     }
@@ -113,12 +113,8 @@ public final class CatalogueRoutes {
 
     private static void written(Exchange exchange, int status, PoolGroupService.Written written) {
         exchange.token(written.token());
-        tag(exchange, written.group());
+        exchange.etag(written.group().entry().revision());
         exchange.json(status, CatalogueJson.group(written.group()));
-    }
-
-    private static void tag(Exchange exchange, GroupView view) {
-        exchange.header("ETag", "\"" + view.entry().revision() + '"');
     }
 
     /* --------------- ISPs --------------- */
@@ -169,25 +165,20 @@ public final class CatalogueRoutes {
     }
 
     private static ObjectNode json(Exchange exchange, IspEntry entry) {
-        exchange.header("ETag", "\"" + entry.revision() + '"');
+        exchange.etag(entry.revision());
         return ProtoJson.of(CatalogueMapper.isp(entry));
     }
 
     /** The revision that is demanded: 0, that there is none; null: nothing is. */
     private static @Nullable Integer revision(Exchange exchange) {
-        List<String> tags = exchange.requestHeaders("If-Match");
-        List<String> none = exchange.requestHeaders("If-None-Match");
-        if (!none.isEmpty()) {
-            if (!none.equals(List.of("*")) || !tags.isEmpty()) {
-                throw Problem.field("If-None-Match", "only * is possible, without If-Match")
-                        .exception();
-            }
+        if (exchange.requiresAbsence()) {
             return 0;
         }
+        List<String> tags = exchange.requestHeaders("If-Match");
         if (tags.isEmpty() || tags.equals(List.of("*"))) {
             return null;
         }
-        String tag = tags.get(0).strip().replaceFirst("^W/", "").replace("\"", "");
+        String tag = Exchange.versionOf(tags.get(0).strip());
         if (tags.size() > 1 || !tag.matches("[0-9]{1,9}")) {
             throw Problem.field("If-Match", "must be one revision").exception();
         }

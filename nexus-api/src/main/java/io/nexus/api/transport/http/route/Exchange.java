@@ -93,6 +93,12 @@ public final class Exchange {
         return value == null || value.isEmpty() ? null : value;
     }
 
+    /** Returns a query parameter, or an empty string if it is missing. */
+    String queryOrEmpty(String name) {
+        String value = context.queryParam(name);
+        return value == null ? "" : value;
+    }
+
     /**
      * To be called where a parameter narrows what is changed: misspelt or empty, it would be lost, and more be changed than
      * meant.
@@ -163,6 +169,22 @@ public final class Exchange {
         return Collections.list(context.req().getHeaders(name));
     }
 
+    /** Returns true for {@code If-None-Match: *}. Rejects any other value, and that header together with If-Match. */
+    boolean requiresAbsence() {
+        List<String> tags = requestHeaders("If-None-Match");
+        if (!tags.isEmpty()
+                && (!tags.equals(List.of("*")) || !requestHeaders("If-Match").isEmpty())) {
+            throw Problem.field("If-None-Match", "only * is possible, without If-Match")
+                    .exception();
+        }
+        return !tags.isEmpty();
+    }
+
+    /** Returns the version in an entity tag, which may be strong or weak, quoted or not. */
+    static String versionOf(String entityTag) {
+        return entityTag.replaceFirst("^W/", "").replace("\"", "");
+    }
+
     /** From the parameters token, max_staleness_ms and owner; the header {@value #TOKEN} is a token too. */
     Requests.Freshness freshness() {
         refuseEmpty("token", "max_staleness_ms", "owner");
@@ -195,8 +217,7 @@ public final class Exchange {
     /** For a request without a body: the request id is the parameter {@code request_id}. */
     Idempotency idempotency() {
         refuseEmpty("request_id");
-        String requestId = query("request_id");
-        return Idempotency.of(requestId == null ? "" : requestId, retryAgeMillis());
+        return Idempotency.of(queryOrEmpty("request_id"), retryAgeMillis());
     }
 
     /** For a request with a body: the request id is the field {@code request_id}. */
@@ -211,21 +232,16 @@ public final class Exchange {
     }
 
     JsonFields body() {
-        return JsonFields.parse(bytes());
-    }
-
-    /** The attributes of a RADIUS packet, by name. */
-    Map<String, List<String>> attributes() {
-        return JsonFields.parsePacket(bytes()).attributes();
+        return JsonFields.parse(bodyBytes());
     }
 
     /** No body means an object without fields. */
     JsonFields optionalBody() {
-        byte[] bytes = bytes();
+        byte[] bytes = bodyBytes();
         return JsonFields.parse(bytes.length == 0 ? "{}".getBytes(StandardCharsets.UTF_8) : bytes);
     }
 
-    private byte[] bytes() {
+    byte[] bodyBytes() {
         try {
             return terms.bodies().read(context.req());
         } catch (ProblemException e) {
@@ -282,6 +298,11 @@ public final class Exchange {
 
     void header(String name, String value) {
         context.header(name, value);
+    }
+
+    /** Sets the ETag header to the version or revision of the resource. */
+    void etag(Object version) {
+        context.header("ETag", "\"" + version + '"');
     }
 
     void token(@Nullable Token token) {

@@ -43,18 +43,17 @@ public final class HistoryRoutes {
             foresee(exchange);
             return;
         }
-        String subscriber = exchange.query("subscriber_id");
-        String ip = exchange.query("ip");
-        String space = exchange.query("space");
-        if ((subscriber == null) == (ip == null)) {
+        String subscriber = exchange.queryOrEmpty("subscriber_id");
+        String ip = exchange.queryOrEmpty("ip");
+        String space = exchange.queryOrEmpty("space");
+        if (subscriber.isEmpty() == ip.isEmpty()) {
             throw Problem.field("subscriber_id", "give either subscriber_id or ip")
                     .exception();
         }
         exchange.answer(
-                subscriber != null
+                !subscriber.isEmpty()
                         ? lookups.explainSubscriber(subscriber, exchange.deadlineNanos())
-                        : lookups.explainAddress(
-                                ip == null ? "" : ip, space == null ? "" : space, exchange.deadlineNanos()),
+                        : lookups.explainAddress(ip, space, exchange.deadlineNanos()),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }
 
@@ -75,12 +74,12 @@ public final class HistoryRoutes {
         if (at != null && (from != null || to != null)) {
             throw Problem.field("at", "give either at, or from and to").exception();
         }
-        String space = exchange.query("space");
+        String space = exchange.queryOrEmpty("space");
         boolean csv = exchange.format("csv").equals("csv");
         boolean reservations = exchange.flag("reservations");
         long first = at != null ? at : from != null ? from : 0;
         long end = at != null ? first + 1 : to != null ? to : Long.MAX_VALUE;
-        Requests.Past asked = new Requests.Past(exchange.path("ip"), space == null ? "" : space, first, end);
+        Requests.Past asked = new Requests.Past(exchange.path("ip"), space, first, end);
         exchange.answer(lookups.whoHad(asked, exchange.freshness(), exchange.deadlineNanos()), found -> {
             WhoHadResponse past = HistoryMapper.response(found);
             exchange.asOf(found.asOf());

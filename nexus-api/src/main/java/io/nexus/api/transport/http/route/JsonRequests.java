@@ -98,11 +98,11 @@ final class JsonRequests {
         return ReleaseRequest.newBuilder()
                 .setSubscriberId(exchange.path("subscriber"))
                 .setPoolId(poolId)
-                .setDuid(given(exchange, "duid"))
+                .setDuid(exchange.queryOrEmpty("duid"))
                 .setIaid(iaid(exchange))
-                .setRequestId(given(exchange, "request_id"))
+                .setRequestId(exchange.queryOrEmpty("request_id"))
                 .setGeneration(exchange.whole("generation"))
-                .setGatewayId(given(exchange, "gateway_id"))
+                .setGatewayId(exchange.queryOrEmpty("gateway_id"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
     }
@@ -123,19 +123,14 @@ final class JsonRequests {
     /** What an allocate would be answered, asked in a query. */
     static ExplainRequest foresee(Exchange exchange) {
         return ExplainRequest.newBuilder()
-                .setSubscriberId(given(exchange, "subscriber_id"))
-                .setPoolId(given(exchange, "pool_id"))
-                .setMac(given(exchange, "mac"))
-                .setDuid(given(exchange, "duid"))
+                .setSubscriberId(exchange.queryOrEmpty("subscriber_id"))
+                .setPoolId(exchange.queryOrEmpty("pool_id"))
+                .setMac(exchange.queryOrEmpty("mac"))
+                .setDuid(exchange.queryOrEmpty("duid"))
                 .setIaid(iaid(exchange))
-                .setIp(given(exchange, "ip"))
+                .setIp(exchange.queryOrEmpty("ip"))
                 .setPrefixLength(prefixLength(exchange.whole("prefix")))
                 .build();
-    }
-
-    private static String given(Exchange exchange, String name) {
-        String value = exchange.query(name);
-        return value == null ? "" : value;
     }
 
     static Requests.NewPool pool(String id, JsonFields body) {

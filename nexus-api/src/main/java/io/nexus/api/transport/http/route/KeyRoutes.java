@@ -25,16 +25,16 @@ public final class KeyRoutes {
 
     private void keys(Exchange exchange) {
         String key = exchange.query("key");
-        String prefix = exchange.query("prefix");
-        if (key != null && prefix != null) {
+        String prefix = exchange.queryOrEmpty("prefix");
+        if (key != null && !prefix.isEmpty()) {
             throw Problem.field("prefix", "give either key or prefix").exception();
         }
         if (key != null) {
             exchange.answer(keyspace.get(key), found -> found(exchange, found));
         } else {
-            String token = exchange.query("page_token");
+
             exchange.answer(
-                    keyspace.list(prefix == null ? "" : prefix, size(exchange), token == null ? "" : token),
+                    keyspace.list(prefix, size(exchange), exchange.queryOrEmpty("page_token")),
                     listing -> exchange.json(200, listing(listing)));
         }
     }

@@ -1,7 +1,7 @@
 package io.nexus.api.transport.http.route;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.transport.http.OpenApiDocument;
+import io.nexus.api.transport.http.json.OpenApiDocument;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code GET /openapi.json}. The first request loads the document, so YAML parsing does not delay startup. */

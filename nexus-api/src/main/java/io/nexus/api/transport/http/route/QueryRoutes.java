@@ -26,7 +26,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +52,8 @@ public final class QueryRoutes {
     public void register(Routes all) {
         Routes routes = all.spelling(SPELLING);
         routes.get("/api/v1/pools/{id}/allocations", exchange -> list(exchange, exchange.path("id"), within(exchange)));
-        routes.get("/api/v1/allocations", exchange -> list(exchange, pool(exchange), within(exchange)));
+        routes.get(
+                "/api/v1/allocations", exchange -> list(exchange, exchange.queryOrEmpty("pool_id"), within(exchange)));
         routes.post("/api/v1/gateways/{gateway}/release", this::release);
     }
 
@@ -63,16 +63,7 @@ public final class QueryRoutes {
     }
 
     void expiring(Exchange exchange) {
-        list(exchange, pool(exchange), within(exchange));
-    }
-
-    private static String pool(Exchange exchange) {
-        String pool = exchange.query("pool_id");
-        return pool == null ? "" : pool;
-    }
-
-    private static String text(@Nullable String value) {
-        return value == null ? "" : value;
+        list(exchange, exchange.queryOrEmpty("pool_id"), within(exchange));
     }
 
     private static long within(Exchange exchange) {
@@ -96,8 +87,8 @@ public final class QueryRoutes {
 
     private void list(Exchange exchange, String poolId, long withinSeconds) {
         AllocationFilter filter = AllocationFilter.of(
-                poolId, text(exchange.query("gateway_id")), text(exchange.query("circuit_id")), withinSeconds);
-        String token = text(exchange.query("page_token"));
+                poolId, exchange.queryOrEmpty("gateway_id"), exchange.queryOrEmpty("circuit_id"), withinSeconds);
+        String token = exchange.queryOrEmpty("page_token");
         String format = exchange.format("jsonl", "csv");
         if (!format.equals("json")) {
             stream(exchange, filter, token, format.equals("csv"));

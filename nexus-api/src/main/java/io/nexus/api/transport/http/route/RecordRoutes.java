@@ -15,7 +15,6 @@ import io.nexus.api.transport.http.json.JsonFields;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Subscriber configurations, sessions and devices. Answered by the node that is asked, whatever the others do. The
@@ -45,16 +44,18 @@ public final class RecordRoutes {
     }
 
     private void get(Exchange exchange, RecordKind kind) {
-        exchange.answer(records.read(kind, exchange.path("id"), untagged(text(exchange, "at_least"))), read -> {
-            ObjectNode asOf = exchange.asOf(List.of(read.asOf()));
-            View view = read.view();
-            if (view == null) {
-                exchange.fail(read.absence(), asOf);
-                return;
-            }
-            exchange.header("ETag", '"' + view.version().text() + '"');
-            exchange.json(200, RecordJson.of(view).setAll(asOf));
-        });
+        exchange.answer(
+                records.read(kind, exchange.path("id"), Exchange.versionOf(exchange.queryOrEmpty("at_least"))),
+                read -> {
+                    ObjectNode asOf = exchange.asOf(List.of(read.asOf()));
+                    View view = read.view();
+                    if (view == null) {
+                        exchange.fail(read.absence(), asOf);
+                        return;
+                    }
+                    exchange.etag(view.version().text());
+                    exchange.json(200, RecordJson.of(view).setAll(asOf));
+                });
     }
 
     private void put(Exchange exchange, RecordKind kind) {
@@ -65,7 +66,7 @@ public final class RecordRoutes {
         }
         exchange.answer(
                 records.put(kind, exchange.path("id"), fields, ifMatch(exchange), exchange.deadlineNanos()), done -> {
-                    exchange.header("ETag", '"' + done.view().version().text() + '"');
+                    exchange.etag(done.view().version().text());
                     exchange.json(done.created() ? 201 : 200, RecordJson.of(done.view()));
                 });
     }
@@ -73,14 +74,15 @@ public final class RecordRoutes {
     private void delete(Exchange exchange, RecordKind kind) {
         exchange.answer(
                 records.delete(kind, exchange.path("id"), ifMatch(exchange), exchange.deadlineNanos()), version -> {
-                    exchange.header("ETag", '"' + version.text() + '"');
+                    exchange.etag(version.text());
                     exchange.empty(204);
                 });
     }
 
     private void list(Exchange exchange, RecordKind kind, String name) {
         exchange.answer(
-                records.list(kind, text(exchange, "prefix"), text(exchange, "after"), exchange.whole("limit")),
+                records.list(
+                        kind, exchange.queryOrEmpty("prefix"), exchange.queryOrEmpty("after"), exchange.whole("limit")),
                 page -> {
                     ObjectNode json = JsonNodeFactory.instance.objectNode();
                     ArrayNode list = json.putArray(name);
@@ -118,15 +120,10 @@ public final class RecordRoutes {
 
     /** Strong and weak tags, quoted or not: what was read is what is sent back. */
     private static String ifMatch(Exchange exchange) {
-        List<String> tags = exchange.requestHeaders("If-Match");
-        List<String> none = exchange.requestHeaders("If-None-Match");
-        if (!none.isEmpty()) {
-            if (!none.equals(List.of("*")) || !tags.isEmpty()) {
-                throw Problem.field("If-None-Match", "only * is possible, without If-Match")
-                        .exception();
-            }
+        if (exchange.requiresAbsence()) {
             return RecordService.NONE;
         }
+        List<String> tags = exchange.requestHeaders("If-Match");
         if (tags.isEmpty()) {
             return "";
         }
@@ -134,16 +131,6 @@ public final class RecordRoutes {
         if (tags.size() > 1 || tag.contains(",")) {
             throw Problem.field("If-Match", "one version is possible").exception();
         }
-        return untagged(tag);
-    }
-
-    /** The version in a tag. */
-    private static String untagged(String tag) {
-        return tag.replaceFirst("^W/", "").replace("\"", "");
-    }
-
-    private static String text(Exchange exchange, String parameter) {
-        @Nullable String value = exchange.query(parameter);
-        return value == null ? "" : value;
+        return Exchange.versionOf(tag);
     }
 }

@@ -97,21 +97,17 @@ public final class ShortRoutes {
     }
 
     private void lookup(Exchange exchange) {
-        String subscriber = exchange.query("subscriber_id");
-        String ip = exchange.query("ip");
-        if ((subscriber == null) == (ip == null)) {
+        String subscriber = exchange.queryOrEmpty("subscriber_id");
+        String ip = exchange.queryOrEmpty("ip");
+        if (subscriber.isEmpty() == ip.isEmpty()) {
             throw Problem.field("subscriber_id", "give either subscriber_id or ip")
                     .exception();
         }
-        String space = exchange.query("space");
-        CompletableFuture<Found> answer = subscriber != null
+        String space = exchange.queryOrEmpty("space");
+        CompletableFuture<Found> answer = !subscriber.isEmpty()
                 ? lookups.bySubscriber(
                         subscriber, exchange.query("pool_id"), exchange.freshness(), exchange.deadlineNanos())
-                : lookups.byAddress(
-                        ip == null ? "" : ip,
-                        space == null ? "" : space,
-                        exchange.freshness(),
-                        exchange.deadlineNanos());
+                : lookups.byAddress(ip, space, exchange.freshness(), exchange.deadlineNanos());
         exchange.answer(answer, found -> {
             exchange.asOf(found.asOf());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(found)));

@@ -1,6 +1,5 @@
 package io.nexus.api.transport.radius.packet;
 
-import io.nexus.api.transport.radius.packet.RadiusReply.Given;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.MalformedBytes;
@@ -20,7 +19,7 @@ import java.util.List;
  * @param login 0 if the Access-Request could not be told from a repetition
  */
 public record ClassAttribute(long login, List<Lease> leases) {
-    static final String NAME = "Class";
+    public static final String NAME = "Class";
     static final ClassAttribute NONE = new ClassAttribute(0, List.of());
 
     private static final String PREFIX = "nx1.";
@@ -28,12 +27,12 @@ public record ClassAttribute(long login, List<Lease> leases) {
 
     public record Lease(int instance, long unit) {}
 
-    public static ClassAttribute of(long login, List<Given> given) {
+    public static ClassAttribute of(long login, List<Allocation> allocations) {
         return new ClassAttribute(
                 login,
-                given.stream()
+                allocations.stream()
                         .limit(LEASES_MAX)
-                        .map(one -> lease(one.holding().allocation()))
+                        .map(ClassAttribute::lease)
                         .toList());
     }
 

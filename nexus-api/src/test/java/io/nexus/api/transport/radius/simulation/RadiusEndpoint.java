@@ -3,6 +3,7 @@ package io.nexus.api.transport.radius.simulation;
 import io.nexus.api.error.Problems;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.pool.IspService;
+import io.nexus.api.transport.radius.LoginOptions;
 import io.nexus.api.transport.radius.RadiusAccess;
 import io.nexus.api.transport.radius.RadiusAccounting;
 import io.nexus.api.transport.radius.RadiusSessions;
@@ -29,6 +30,9 @@ final class RadiusEndpoint {
             "NAS-Port-Id",
             "ADSL-Agent-Circuit-Id",
             "Acct-Session-Id");
+
+    /** The options of a request without query parameters. */
+    private static final LoginOptions DEFAULT_OPTIONS = new LoginOptions(List.of(), "", false, true, null, null);
 
     private final Isp isp;
     private final RadiusAccess access;
@@ -83,7 +87,7 @@ final class RadiusEndpoint {
         }
         long deadline = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
         if (packet.isAccessRequest()) {
-            return access.accept(new RadiusPacket(attributes, "", "", 0), List.of(), deadline);
+            return access.accept(new RadiusPacket(attributes, "", "", 0), DEFAULT_OPTIONS, deadline);
         }
         return accounting
                 .report(new RadiusPacket(attributes, "", "", receivedMillis / 1_000), "", deadline)

@@ -1,7 +1,7 @@
-package io.nexus.api.transport.radius.packet;
+package io.nexus.api.transport.radius;
 
 import io.nexus.api.service.AllocationView;
-import io.nexus.api.transport.radius.LeaseSource;
+import io.nexus.api.transport.radius.packet.ClassAttribute;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolEntry;
@@ -14,25 +14,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The attributes of an Access-Accept: what was given, and what the pools and the ISP say besides. Pure. */
-public final class RadiusReply {
+final class RadiusReply {
     /** A lease outlives two reports that get lost. */
-    public static final int REPORTS_PER_LEASE = 3;
+    static final int REPORTS_PER_LEASE = 3;
     /** RFC 2869, section 5.16. */
-    public static final long REPORT_SECONDS_MIN = 60;
+    static final long REPORT_SECONDS_MIN = 60;
 
-    public static final String INTERVAL = "Acct-Interim-Interval";
+    static final String INTERVAL = "Acct-Interim-Interval";
 
     private RadiusReply() {}
 
     /** A lease of the login, and where it came from. */
-    public record Given(AllocationView holding, LeaseSource source) {}
+    record Given(AllocationView holding, LeaseSource source) {}
 
     /**
      * Values by attribute name. The ISP's own attributes override the others, except that its Class is sent beside ours.
      *
      * @param classValue empty for none
      */
-    public static Map<String, List<String>> attributes(List<Given> all, @Nullable IspSpec isp, String classValue) {
+    static Map<String, List<String>> attributes(List<Given> all, @Nullable IspSpec isp, String classValue) {
         Map<String, List<String>> reply = new TreeMap<>();
         List<Prefix> servers = new ArrayList<>();
         long shortest = Long.MAX_VALUE;

@@ -1,4 +1,4 @@
-package io.nexus.api.transport.http;
+package io.nexus.api.transport.http.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,7 +13,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** Converts the {@code openapi.yaml} resource to the JSON document that a node serves. */
 public final class OpenApiDocument {
-    static final String RESOURCE = "/io/nexus/api/http/openapi.yaml";
+    public static final String RESOURCE = "/io/nexus/api/http/openapi.yaml";
 
     private OpenApiDocument() {}
 
