@@ -5,32 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** PPP pools, RADIUS attributes and login policies, over HTTP. */
-final class CatalogueOptionsHttpTest {
+final class CatalogueOptionsHttpTest extends CatalogueHttpTestBase {
     private static final String DELEGATED = "'radius_attribute':'Delegated-IPv6-Prefix'";
-
-    private final HttpFixture nexus = new HttpFixture();
-
-    @AfterEach
-    void close() {
-        nexus.close();
-    }
-
-    /** Bodies are written with single quotes. */
-    private Answer send(String method, String path, String body) {
-        return nexus.send(method, "/api/v1/" + path, body.replace('\'', '"'));
-    }
-
-    private Answer create(String id, String fields) {
-        return send("POST", "pools", "{'id':'" + id + "'," + fields + "}");
-    }
-
-    private Answer update(String id, String fields) {
-        return send("PATCH", "pools/" + id, "{" + fields + "}");
-    }
 
     @Test
     void allAddresses_withholdsNothing_andAcceptsAGatewayOutside() {

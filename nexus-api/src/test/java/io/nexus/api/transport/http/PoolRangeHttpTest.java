@@ -7,30 +7,10 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Pools that are defined by a first and a last address, over HTTP. */
-final class PoolRangeHttpTest {
-    private final HttpFixture nexus = new HttpFixture();
-
-    @AfterEach
-    void close() {
-        nexus.close();
-    }
-
-    /** Bodies are written with single quotes. */
-    private Answer send(String method, String path, String body) {
-        return nexus.send(method, "/api/v1/" + path, body.replace('\'', '"'));
-    }
-
-    private Answer create(String id, String fields) {
-        return send("POST", "pools", "{'id':'" + id + "'," + fields + "}");
-    }
-
-    private Answer update(String id, String fields) {
-        return send("PATCH", "pools/" + id, "{" + fields + "}");
-    }
+final class PoolRangeHttpTest extends CatalogueHttpTestBase {
 
     /** Allocates until the pool is full, and returns the addresses. */
     private List<String> fill(String pool) {

@@ -5,30 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Which address a login gets, and when it gets none. */
-final class RadiusLoginHttpTest {
-    private static final String ID = "Acct-Session-Id";
-
-    private final HttpFixture http = new HttpFixture();
-
-    @BeforeEach
-    void createPools() {
-        http.pool("v4", "10.0.0.0/29", "\"ttl\":3600");
-        http.pool("pd", "2001:db8::/55", "\"prefix\":56", "\"ttl\":3600");
-    }
-
-    @AfterEach
-    void close() {
-        http.close();
-    }
-
-    private RadiusLine line(String user, int number) {
-        return new RadiusLine(http, user, number);
-    }
+final class RadiusLoginHttpTest extends RadiusHttpTestBase {
 
     @Test
     void secondLine_getsAnotherAddress_andItsStopLeavesTheFirst() {

@@ -6,30 +6,10 @@ import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Whose leases an Accounting-On ends. */
-final class RadiusRestartHttpTest {
-    private static final String ID = "Acct-Session-Id";
-
-    private final HttpFixture http = new HttpFixture();
-
-    @BeforeEach
-    void createPools() {
-        http.pool("v4", "10.0.0.0/29", "\"ttl\":3600");
-        http.pool("pd", "2001:db8::/55", "\"prefix\":56", "\"ttl\":3600");
-    }
-
-    @AfterEach
-    void close() {
-        http.close();
-    }
-
-    private RadiusLine line(String user, int number) {
-        return new RadiusLine(http, user, number);
-    }
+final class RadiusRestartHttpTest extends RadiusHttpTestBase {
 
     private void restart(String... attributes) {
         http.cluster.passSeconds(2);

@@ -14,30 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Which accounting reports keep a lease, and which end it. */
-final class RadiusSessionHttpTest {
-    private static final String ID = "Acct-Session-Id";
-
-    private final HttpFixture http = new HttpFixture();
-
-    @BeforeEach
-    void createPools() {
-        http.pool("v4", "10.0.0.0/29", "\"ttl\":3600");
-        http.pool("pd", "2001:db8::/55", "\"prefix\":56", "\"ttl\":3600");
-    }
-
-    @AfterEach
-    void close() {
-        http.close();
-    }
-
-    private RadiusLine line(String user, int number) {
-        return new RadiusLine(http, user, number);
-    }
+final class RadiusSessionHttpTest extends RadiusHttpTestBase {
 
     @Test
     void serviceStop_keepsTheLease_untilItsParentStops() {
