@@ -1,7 +1,7 @@
 package io.nexus.api.transport.radius;
 
-import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.AllocationService;
+import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.transport.radius.RadiusReply.Given;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.Allocation;
