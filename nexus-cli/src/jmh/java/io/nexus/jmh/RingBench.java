@@ -49,6 +49,6 @@ public class RingBench {
 
     @Benchmark
     public List<List<String>> plan() {
-        return RingPlanner.seats(ring, SEGMENTS, Math.min(RingPlanner.MEMBERS, nodes));
+        return RingPlanner.assign(ring, SEGMENTS, Math.min(RingPlanner.DEFAULT_REPLICATION_FACTOR, nodes));
     }
 }

@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
  * disk.
  */
 public final class ClusterThreads implements AutoCloseable {
-    private static final long STOP_SECONDS = 5;
+    private static final long SHUTDOWN_TIMEOUT_SECONDS = 5;
 
-    private final ScheduledThreadPoolExecutor cluster = single("nexus-cluster");
-    private final ScheduledThreadPoolExecutor disk = single("nexus-cluster-disk");
+    private final ScheduledThreadPoolExecutor cluster = newScheduler("nexus-cluster");
+    private final ScheduledThreadPoolExecutor disk = newScheduler("nexus-cluster-disk");
 
     public EventThread cluster() {
         return new EventThread(cluster);
@@ -26,12 +26,12 @@ public final class ClusterThreads implements AutoCloseable {
     }
 
     /** Stops the cluster thread and discards its pending tasks. */
-    public void stopCluster() {
+    public void stopClusterThread() {
         cluster.shutdownNow();
     }
 
     /** Stops both threads without waiting, as a crash would. */
-    public void cut() {
+    public void abort() {
         cluster.shutdownNow();
         disk.shutdownNow();
     }
@@ -47,7 +47,7 @@ public final class ClusterThreads implements AutoCloseable {
         cluster.shutdownNow();
         disk.shutdown();
         try {
-            if (!disk.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+            if (!disk.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 disk.shutdownNow();
             }
         } catch (InterruptedException e) {
@@ -56,7 +56,7 @@ public final class ClusterThreads implements AutoCloseable {
         }
     }
 
-    private static ScheduledThreadPoolExecutor single(String name) {
+    private static ScheduledThreadPoolExecutor newScheduler(String name) {
         ScheduledThreadPoolExecutor executor = Threads.daemons(name).scheduler();
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

@@ -6,5 +6,5 @@ package io.nexus.api.cluster;
  */
 @FunctionalInterface
 public interface LeaderListener {
-    void owner(int segment, long term, String nodeId);
+    void onLeader(int segment, long term, String nodeId);
 }

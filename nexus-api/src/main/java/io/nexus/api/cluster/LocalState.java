@@ -27,7 +27,7 @@ public record LocalState(
      * Returns whether the local replica is usable: it is intact and is not installing a snapshot. A new Raft replica is
      * not usable until the leader has added it to the configuration.
      */
-    public boolean isWhole(GroupState group) {
+    public boolean isUsable(GroupState group) {
         return group.condition() != Condition.INSTALLING
                 && (!group.hosted() || group.members().contains(selfId))
                 && intact.test(group.segment());

@@ -14,21 +14,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param receivedNanos when the reply arrived, by {@link System#nanoTime}
  * @param hosted the segments whose Raft group runs on the peer
- * @param led the segments for which the peer has confirmed its leadership
- * @param copies the peer's replica of each segment
+ * @param leaderships the segments for which the peer has confirmed its leadership
+ * @param replicas the peer's replica of each segment
  */
 public record PeerReport(
-        String nodeId, long receivedNanos, Set<Integer> hosted, Map<Integer, Led> led, Map<Integer, Copy> copies) {
+        String nodeId,
+        long receivedNanos,
+        Set<Integer> hosted,
+        Map<Integer, Leadership> leaderships,
+        Map<Integer, Replica> replicas) {
 
     /**
      * The peer's leadership of one segment.
      *
-     * @param seated whether the local node is in the Raft configuration, according to that leader
+     * @param includesLocalNode whether the local node is in the Raft configuration, according to that leader
      * @param members the node ids in that configuration
      */
-    public record Led(long term, boolean seated, Set<String> members) {
-        public Led(long term, boolean seated) {
-            this(term, seated, Set.of());
+    public record Leadership(long term, boolean includesLocalNode, Set<String> members) {
+        public Leadership(long term, boolean includesLocalNode) {
+            this(term, includesLocalNode, Set.of());
         }
     }
 
@@ -39,40 +43,42 @@ public record PeerReport(
      * @param leader the node id of the leader according to the peer; null if it knows none
      * @param digest the digest of the replica's rows at {@code seq}; null if not reported
      */
-    public record Copy(
+    public record Replica(
             int incarnation,
             long seq,
             boolean intact,
             @Nullable String leader,
             long term,
             @Nullable Digest digest) {
-        public Copy(int incarnation, long seq, boolean intact, @Nullable String leader, long term) {
+        public Replica(int incarnation, long seq, boolean intact, @Nullable String leader, long term) {
             this(incarnation, seq, intact, leader, term, null);
         }
     }
 
     public static PeerReport of(HeartbeatReply reply, long receivedNanos) {
-        Map<Integer, Led> led = new HashMap<>();
+        Map<Integer, Leadership> leaderships = new HashMap<>();
         for (Head head : reply.getHeadsList()) {
-            led.put(head.getSegment(), new Led(head.getTerm(), head.getSeated(), Set.copyOf(head.getMembersList())));
+            leaderships.put(
+                    head.getSegment(),
+                    new Leadership(head.getTerm(), head.getSeated(), Set.copyOf(head.getMembersList())));
         }
-        Map<Integer, Copy> copies = new HashMap<>();
-        for (Progress copy : reply.getProgressList()) {
-            copies.put(
-                    copy.getSegment(),
-                    new Copy(
-                            copy.getIncarnation(),
-                            copy.getSeq(),
-                            copy.getLive(),
-                            copy.getLeader().isEmpty() ? null : copy.getLeader(),
-                            copy.getTerm(),
-                            new Digest(copy.getDigestHi(), copy.getDigestLo())));
+        Map<Integer, Replica> replicas = new HashMap<>();
+        for (Progress progress : reply.getProgressList()) {
+            replicas.put(
+                    progress.getSegment(),
+                    new Replica(
+                            progress.getIncarnation(),
+                            progress.getSeq(),
+                            progress.getLive(),
+                            progress.getLeader().isEmpty() ? null : progress.getLeader(),
+                            progress.getTerm(),
+                            new Digest(progress.getDigestHi(), progress.getDigestLo())));
         }
         return new PeerReport(
                 reply.getNodeId(),
                 receivedNanos,
                 Set.copyOf(reply.getHostedList()),
-                Map.copyOf(led),
-                Map.copyOf(copies));
+                Map.copyOf(leaderships),
+                Map.copyOf(replicas));
     }
 }

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /** Looks up the replica assignments of a topology on behalf of one node. */
 public record ReplicaAssignments(ClusterPlan plan, String selfId) {
     /** Returns the segments of which this node is assigned a voting replica, in ascending order. */
-    public Set<Integer> mine() {
-        Set<Integer> mine = new TreeSet<>();
+    public Set<Integer> localSegments() {
+        Set<Integer> segments = new TreeSet<>();
         for (int segment = 0; segment < plan.groupCount(); segment++) {
             if (plan.seats().get(segment).contains(selfId)) {
-                mine.add(segment);
+                segments.add(segment);
             }
         }
-        return Collections.unmodifiableSet(mine);
+        return Collections.unmodifiableSet(segments);
     }
 
     /** Returns the nodes that are assigned a voting replica of the segment, preferred leader first. */
@@ -48,7 +48,8 @@ public record ReplicaAssignments(ClusterPlan plan, String selfId) {
      * Derives a command id from a description of the command. Every node derives the same id on every attempt, so the
      * state machine deduplicates repeated proposals.
      */
-    public static long commandId(String intent) {
-        return UUID.nameUUIDFromBytes(intent.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+    public static long commandId(String description) {
+        return UUID.nameUUIDFromBytes(description.getBytes(StandardCharsets.UTF_8))
+                .getMostSignificantBits();
     }
 }

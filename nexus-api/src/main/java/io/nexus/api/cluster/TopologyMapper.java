@@ -35,18 +35,18 @@ public final class TopologyMapper {
     }
 
     public static Plan toWire(ClusterPlan plan) {
-        Plan.Builder wire = Plan.newBuilder()
+        Plan.Builder message = Plan.newBuilder()
                 .setVersion(plan.version())
                 .setClusterId(plan.clusterId())
                 .setSegmentCount(plan.segmentCount())
                 .setHashSeed(plan.hashSeed())
                 .setFormatVersion(plan.formatVersion())
                 .setVirtualNodes(plan.virtualNodes());
-        plan.nodes().forEach(entry -> wire.addNodes(toWire(entry)));
-        for (List<String> seats : plan.seats()) {
-            wire.addSeats(SeatList.newBuilder().addAllNodeIds(seats));
+        plan.nodes().forEach(entry -> message.addNodes(toWire(entry)));
+        for (List<String> replicas : plan.seats()) {
+            message.addSeats(SeatList.newBuilder().addAllNodeIds(replicas));
         }
-        return wire.build();
+        return message.build();
     }
 
     /**
@@ -54,17 +54,17 @@ public final class TopologyMapper {
      *
      * @throws IllegalArgumentException if the topology is inconsistent or has invalid settings
      */
-    public static ClusterPlan fromWire(Plan wire) {
+    public static ClusterPlan fromWire(Plan message) {
         ClusterPlan plan = new ClusterPlan(
-                wire.getVersion(),
-                NodeIdentity.uuidText("cluster id", wire.getClusterId()),
-                wire.getNodesList().stream().map(TopologyMapper::fromWire).toList(),
-                wire.getSegmentCount(),
-                wire.getHashSeed(),
-                wire.getFormatVersion(),
-                wire.getVirtualNodes(),
-                wire.getSeatsList().stream()
-                        .map(seats -> List.copyOf(seats.getNodeIdsList()))
+                message.getVersion(),
+                NodeIdentity.uuidText("cluster id", message.getClusterId()),
+                message.getNodesList().stream().map(TopologyMapper::fromWire).toList(),
+                message.getSegmentCount(),
+                message.getHashSeed(),
+                message.getFormatVersion(),
+                message.getVirtualNodes(),
+                message.getSeatsList().stream()
+                        .map(replicas -> List.copyOf(replicas.getNodeIdsList()))
                         .toList());
         ImmutableSettings.of(plan);
         return plan;

@@ -40,9 +40,9 @@ public final class TopologyTracker implements StepListener {
     private final SegmentStore metaStore;
     private final Executor disk;
     private final List<Consumer<ClusterPlan>> listeners = new CopyOnWriteArrayList<>();
-    private volatile Moment moment;
+    private volatile Snapshot snapshot;
     private volatile boolean recorded;
-    private @Nullable Position readAt;
+    private @Nullable Position lastReadPosition;
 
     /**
      * @param identity the identity of a node whose topology is committed
@@ -53,22 +53,22 @@ public final class TopologyTracker implements StepListener {
         this.identity = identity;
         this.metaStore = metaStore;
         this.disk = disk;
-        this.moment = new Moment(identity.requirePlan(), ClusterChanges.NONE);
+        this.snapshot = new Snapshot(identity.requirePlan(), ClusterChanges.NONE);
     }
 
     /** The topology and the changes in progress, both as of the same entry in the meta group's log. */
-    public record Moment(ClusterPlan plan, ClusterChanges changes) {}
+    public record Snapshot(ClusterPlan plan, ClusterChanges changes) {}
 
     /**
      * Returns the topology and the changes together. A caller that compares them must use this method: with separate
      * reads, a replica could appear in neither, because its move ended in between.
      */
-    public Moment moment() {
-        return moment;
+    public Snapshot snapshot() {
+        return snapshot;
     }
 
     public ClusterPlan current() {
-        return moment.plan;
+        return snapshot.plan;
     }
 
     /**
@@ -76,20 +76,20 @@ public final class TopologyTracker implements StepListener {
      * before the store has been read and while the topology has come only from a peer.
      */
     public ClusterChanges changes() {
-        return moment.changes;
+        return snapshot.changes;
     }
 
     /**
      * Returns whether the meta group is known to have recorded the topology, which completes the cluster's bootstrap.
      */
-    public boolean recorded() {
+    public boolean isRecorded() {
         return recorded;
     }
 
     /**
      * Registers a listener that receives each newer topology after it has become current. The listener must not throw.
      */
-    public void listen(Consumer<ClusterPlan> listener) {
+    public void addListener(Consumer<ClusterPlan> listener) {
         listeners.add(listener);
     }
 
@@ -99,14 +99,14 @@ public final class TopologyTracker implements StepListener {
      */
     public void refresh() {
         Position position = metaStore.position();
-        if (position == null || position.equals(readAt)) {
+        if (position == null || position.equals(lastReadPosition)) {
             return;
         }
         byte[] planRow = metaStore.get(PLAN_KEY);
         byte[] changesRow = metaStore.get(CHANGES_KEY);
         if (position.equals(metaStore.position())) { // otherwise the rows may not match; the next call retries
-            readAt = position;
-            learn(planRow, changesRow);
+            lastReadPosition = position;
+            update(planRow, changesRow);
         }
     }
 
@@ -114,55 +114,55 @@ public final class TopologyTracker implements StepListener {
      * Adopts a topology from a peer if it is newer. Only the meta group creates versions after the initial one, so a
      * newer topology is known to be recorded there.
      */
-    public void hear(ClusterPlan plan) {
+    public void adoptFromPeer(ClusterPlan plan) {
         if (plan.version() > current().version()) {
-            learn(PlanCodec.encode(plan), null);
+            update(PlanCodec.encode(plan), null);
         }
     }
 
     @Override
-    public void onStep(Step step) {
-        if (step.stream() != META_SEGMENT) {
+    public void onStep(Step changeSet) {
+        if (changeSet.stream() != META_SEGMENT) {
             return;
         }
-        learn(rowOf(step, PLAN_KEY), rowOf(step, CHANGES_KEY));
+        update(rowOf(changeSet, PLAN_KEY), rowOf(changeSet, CHANGES_KEY));
     }
 
-    private static byte @Nullable [] rowOf(Step step, byte[] key) {
-        return step.changes().stream()
+    private static byte @Nullable [] rowOf(Step changeSet, byte[] key) {
+        return changeSet.changes().stream()
                 .filter(change -> Arrays.equals(change.key(), key))
                 .findFirst()
                 .map(RowChange::value)
                 .orElse(null);
     }
 
-    private void learn(byte @Nullable [] planRow, byte @Nullable [] changesRow) {
-        Moment next;
+    private void update(byte @Nullable [] planRow, byte @Nullable [] changesRow) {
+        Snapshot next;
         boolean newer;
         synchronized (this) {
-            Moment before = moment;
+            Snapshot before = snapshot;
             ClusterPlan plan = planRow == null ? before.plan : PlanCodec.decode(ByteBuffer.wrap(planRow));
             ClusterChanges changes =
                     changesRow == null ? before.changes : ChangesCodec.decode(ByteBuffer.wrap(changesRow));
             newer = plan.version() > before.plan.version();
             boolean newerChanges = changes.version() > before.changes.version();
-            next = new Moment(newer ? plan : before.plan, newerChanges ? changes : before.changes);
-            moment = next;
+            next = new Snapshot(newer ? plan : before.plan, newerChanges ? changes : before.changes);
+            snapshot = next;
         }
         if (planRow != null) {
             recorded = true;
         }
         if (newer) {
-            disk.execute(() -> changed(next.plan));
+            disk.execute(() -> publish(next.plan));
         }
     }
 
-    private void changed(ClusterPlan plan) {
+    private void publish(ClusterPlan plan) {
         log.atInfo()
                 .addKeyValue("version", plan.version())
                 .addKeyValue("nodes", plan.nodes().size())
                 .log("Cluster topology changed");
-        identity.keep(plan);
+        identity.storeTopology(plan);
         listeners.forEach(listener -> listener.accept(plan));
     }
 }

@@ -113,14 +113,14 @@ public final class MembershipSubsystem implements AutoCloseable {
                 new GrpcHeartbeatTransport(
                         base.channels, base.topology.current().clusterId(), settings.timeout()),
                 marks,
-                base.bootstrap.oldDisks(),
+                base.bootstrap.rolledBackPeers(),
                 base.topology::current,
                 CompletableFuture.delayedExecutor(ROLLBACK_GRACE_MILLIS, TimeUnit.MILLISECONDS),
-                base.bootstrap::refuse);
-        base.channels.prefer(base.bootstrap.announced());
+                base.bootstrap::demandStop);
+        base.channels.overrideWith(base.bootstrap.announced());
         AddressClient addressClient = base.bootstrap.addressClient();
         AddressAnnouncer announcer =
-                new AddressAnnouncer(transport, addressClient, base.channels, base.bootstrap::refuse);
+                new AddressAnnouncer(transport, addressClient, base.channels, base.bootstrap::demandStop);
         this.addresses = new AddressRecorder(
                 addressClient.self(), base.topology, dependencies.router, announcer::isAccepted, self.nanos());
         this.leadershipCheck = new QuorumLeadershipCheck(
@@ -128,30 +128,30 @@ public final class MembershipSubsystem implements AutoCloseable {
                 announcer,
                 threads.cluster(),
                 dependencies.checkExecutor,
-                (segment, confirmation) -> freshness.proven(segment, confirmation.asOfNanos()));
+                (segment, confirmation) -> freshness.recordLeadership(segment, confirmation.asOfNanos()));
         this.heartbeats = new HeartbeatSender(
                 self,
                 base.topology,
                 announcer,
                 settings,
                 threads.cluster(),
-                new HeartbeatSender.Sinks(
+                new HeartbeatSender.Consumers(
                         leadershipCheck, failureDetector, freshness, dependencies.leaderListener, dependencies.clock));
         this.topologyPoller = new TopologyPoller(
-                self, base.topology, failureDetector, base.bootstrap.wire(), base.bootstrap.announced());
+                self, base.topology, failureDetector, base.bootstrap.transport(), base.bootstrap.announced());
         this.reconciler = new ReplicaReconciler(
                 self,
                 base.identity,
                 base.topology,
-                new ReplicaReconciler.Neighbours(failureDetector, freshness),
+                new ReplicaReconciler.HeartbeatState(failureDetector, freshness),
                 dependencies.control,
                 dependencies.router);
         this.view = new ObservedCluster(self, base.topology, failureDetector, freshness);
-        base.bootstrap.serve(new ClusterPeerEndpoint.Running(
+        base.bootstrap.serve(new ClusterPeerEndpoint.Handlers(
                 new HeartbeatResponder(
                         self, base.topology, leadershipCheck, dependencies.leaderListener, dependencies.clock),
                 new NodeReplacementHandler(
-                        self, base.topology, failureDetector, base.bootstrap.wire(), dependencies.router),
+                        self, base.topology, failureDetector, base.bootstrap.transport(), dependencies.router),
                 failureDetector,
                 base.channels));
     }
@@ -164,7 +164,7 @@ public final class MembershipSubsystem implements AutoCloseable {
     public CompletableFuture<Void> start() {
         threads.disk().every(DISK_MARK_INTERVAL_MILLIS, this::writeDiskMark);
         heartbeats.start();
-        return reconciler.establish(threads.diskExecutor()).thenRun(() -> {
+        return reconciler.createInitialGroups(threads.diskExecutor()).thenRun(() -> {
             if (!closed) {
                 threads.disk().every(POLL_INTERVAL_MILLIS, this::poll);
             }
@@ -177,7 +177,7 @@ public final class MembershipSubsystem implements AutoCloseable {
      */
     private void writeDiskMark() {
         try {
-            marks.raise(
+            marks.advance(
                     topology.current().nodes().stream().map(NodeEntry::nodeId).toList());
             markFailed = false;
         } catch (UncheckedIOException e) {
@@ -192,8 +192,8 @@ public final class MembershipSubsystem implements AutoCloseable {
 
     private void poll() {
         if (!closed) {
-            topologyPoller.look();
-            reconciler.look();
+            topologyPoller.poll();
+            reconciler.reconcile();
             addresses.poll();
         }
     }
@@ -214,7 +214,7 @@ public final class MembershipSubsystem implements AutoCloseable {
     public List<String> problems() {
         List<String> all = new ArrayList<>(reconciler.problems());
         addresses.problem().ifPresent(all::add);
-        if (!topology.recorded()) {
+        if (!topology.isRecorded()) {
             all.add("the cluster bootstrap is not committed yet; it needs a majority of the initial nodes");
         }
         return all;
@@ -242,6 +242,6 @@ public final class MembershipSubsystem implements AutoCloseable {
             stopped.completeOnTimeout(null, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
         }
-        threads.stopCluster();
+        threads.stopClusterThread();
     }
 }

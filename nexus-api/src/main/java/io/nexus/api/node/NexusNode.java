@@ -140,9 +140,9 @@ public final class NexusNode implements AutoCloseable {
         DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
         BootstrapService bootstrap =
                 components.register(new BootstrapService(identity, setup.bootstrapConfig(), threads, marks));
-        bootstrap.order(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
-        bootstrap.guard(() -> PersistedTerms.read(directory.raft()));
-        bootstrap.outdated().thenAccept(this::failStartup);
+        bootstrap.joinIfInstructed(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
+        bootstrap.checkForRollback(() -> PersistedTerms.read(directory.raft()));
+        bootstrap.mustStop().thenAccept(this::failStartup);
         WatchHub changes = new WatchHub(setup.segments() + 1, store, pools, setup.watchWindowBytes());
         changes.start();
         List<Subtree> recordSubtrees = RecordSubtrees.of(records);
@@ -180,7 +180,7 @@ public final class NexusNode implements AutoCloseable {
                 .log("Listening");
         bootstrap.start();
         bootstrap
-                .inForce()
+                .committed()
                 .whenCompleteAsync(
                         (topology, failure) -> startInCluster(base, gate, peerServer, topology, failure),
                         startupExecutor);

@@ -162,7 +162,7 @@ final class RunningNode implements AutoCloseable {
         incarnationReconciler = new IncarnationReconciler(recovery);
         ClusterView view = membership.view();
         rebalancer = new Rebalancer(
-                new Rebalancer.Ports(
+                new Rebalancer.Dependencies(
                         state,
                         view,
                         membership.reports(),
@@ -244,7 +244,7 @@ final class RunningNode implements AutoCloseable {
         peerServer.add(raft.failoverEndpoint());
         peerServer.add(feedEndpoint);
         peerServer.add(recordEndpoint);
-        recordSync.start(base.identity().forming());
+        recordSync.start(base.identity().isForming());
         peerServer.add(new LeaderReadEndpoint(
                 base.store(),
                 base.pools(),

@@ -18,7 +18,7 @@ public interface PeerProgress {
         return segment -> {
             List<Progress> heard = new ArrayList<>();
             for (PeerReport report : heartbeats.reports()) {
-                PeerReport.Copy copy = report.copies().get(segment);
+                PeerReport.Replica copy = report.replicas().get(segment);
                 if (copy != null) {
                     heard.add(new Progress(
                             report.nodeId(), copy.incarnation(), copy.seq(), copy.intact(), copy.digest()));

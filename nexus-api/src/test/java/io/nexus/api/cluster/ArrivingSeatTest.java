@@ -60,9 +60,9 @@ final class ArrivingSeatTest {
         ClusterChanges promised = ClusterChanges.NONE.begin(SEGMENT, "", SELF, SeatMove.Phase.PREPARE, NOW);
         SeatMove move = promised.moves().get(0);
         ClusterPlan after = before.reseated(SEGMENT, seats -> founding.seats().get(SEGMENT));
-        identity.replace(founding);
-        identity.keepGroups(IntStream.rangeClosed(0, 12).boxed().toList());
-        identity.founded();
+        identity.joinRunningCluster(founding);
+        identity.storeGroups(IntStream.rangeClosed(0, 12).boxed().toList());
+        identity.markGroupsCreated();
         IntStream.rangeClosed(0, 12)
                 .forEach(segment ->
                         groups.follows(segment, 5, null, founding.seats().get(segment)));
@@ -75,21 +75,21 @@ final class ArrivingSeatTest {
                 self,
                 identity,
                 layout,
-                new ReplicaReconciler.Neighbours(watch, freshness),
+                new ReplicaReconciler.HeartbeatState(watch, freshness),
                 new Control(),
                 (segment, id, command, deadline) -> new CompletableFuture<>());
-        keeper.look();
+        keeper.reconcile();
         meanwhile = () -> layout.onStep(step(after, promised.advanced(move.at(SeatMove.Phase.SWITCH))));
-        keeper.look();
-        keeper.look();
+        keeper.reconcile();
+        keeper.reconcile();
         assertThat(done).isEmpty();
     }
 
     /** As its last heartbeat said. */
     private void ownerHasNotTakenItIn(String owner) {
-        watch.watch(List.of(owner));
-        watch.answered(
-                new PeerReport(owner, NOW, Set.of(SEGMENT), Map.of(SEGMENT, new PeerReport.Led(6, false)), Map.of()));
+        watch.setPeers(List.of(owner));
+        watch.recordReply(new PeerReport(
+                owner, NOW, Set.of(SEGMENT), Map.of(SEGMENT, new PeerReport.Leadership(6, false)), Map.of()));
     }
 
     private static Step step(ClusterPlan plan, ClusterChanges changes) {

@@ -152,8 +152,9 @@ public final class FoundingSimulation {
 
     /** What the meta group would decide. */
     private ReplaceReply replaced(Machine asked, ReplaceRequest request) {
-        ClusterPlan plan =
-                asked.disk.stage().inForce() ? metaGroup.get(asked.disk.plan().clusterId()) : null;
+        ClusterPlan plan = asked.disk.stage().isCommitted()
+                ? metaGroup.get(asked.disk.plan().clusterId())
+                : null;
         if (plan == null) {
             return ReplaceReply.newBuilder().setRefusal("no cluster").build();
         }
@@ -223,7 +224,7 @@ public final class FoundingSimulation {
         }
 
         public boolean inForce() {
-            return up && disk.stage().inForce();
+            return up && disk.stage().isCommitted();
         }
 
         @Override
@@ -231,12 +232,12 @@ public final class FoundingSimulation {
             return call(
                     address,
                     machine -> CompletableFuture.completedFuture(
-                            machine.founding.answers().hello(request)));
+                            machine.founding.responder().hello(request)));
         }
 
         @Override
-        public CompletableFuture<FoundReply> found(String address, FoundRequest request) {
-            return call(address, machine -> machine.founding.answers().found(request));
+        public CompletableFuture<FoundReply> propose(String address, FoundRequest request) {
+            return call(address, machine -> machine.founding.responder().handleProposal(request));
         }
 
         @Override

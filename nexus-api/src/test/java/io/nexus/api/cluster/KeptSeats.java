@@ -49,9 +49,9 @@ public abstract class KeptSeats {
     }
 
     public void founded() {
-        identity.replace(founding);
-        identity.keepGroups(IntStream.rangeClosed(0, 12).boxed().toList());
-        identity.founded();
+        identity.joinRunningCluster(founding);
+        identity.storeGroups(IntStream.rangeClosed(0, 12).boxed().toList());
+        identity.markGroupsCreated();
         create();
     }
 
@@ -61,7 +61,7 @@ public abstract class KeptSeats {
                 self,
                 identity,
                 layout,
-                new ReplicaReconciler.Neighbours(watch, freshness),
+                new ReplicaReconciler.HeartbeatState(watch, freshness),
                 new Control(),
                 (segment, id, command, deadline) -> {
                     commands.add(command);
@@ -82,16 +82,16 @@ public abstract class KeptSeats {
         store.planRow(plan, seq);
     }
 
-    public void report(String node, Set<Integer> hosted, Map<Integer, PeerReport.Led> led) {
+    public void report(String node, Set<Integer> hosted, Map<Integer, PeerReport.Leadership> led) {
         now += TimeUnit.MILLISECONDS.toNanos(1);
-        watch.answered(new PeerReport(node, now, hosted, led, Map.of()));
+        watch.recordReply(new PeerReport(node, now, hosted, led, Map.of()));
     }
 
     /** The node's copy of a segment that it is a member of. */
     public void reportCopy(String node, int segment, boolean intact) {
         now += TimeUnit.MILLISECONDS.toNanos(1);
-        PeerReport.Copy copy = new PeerReport.Copy(1, 7, intact, null, 1);
-        watch.answered(new PeerReport(node, now, Set.of(segment), Map.of(), Map.of(segment, copy)));
+        PeerReport.Replica copy = new PeerReport.Replica(1, 7, intact, null, 1);
+        watch.recordReply(new PeerReport(node, now, Set.of(segment), Map.of(), Map.of(segment, copy)));
     }
 
     private final class Control implements RaftGroupControl {

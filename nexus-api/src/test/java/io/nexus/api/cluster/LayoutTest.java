@@ -30,17 +30,17 @@ final class LayoutTest {
     void enter() {
         first = TestPlans.plan(identity.nodeId(), "n0:9002", 3);
         second = TestPlans.next(first, first.nodes(), first.seats());
-        identity.replace(first);
-        identity.founded();
+        identity.joinRunningCluster(first);
+        identity.markGroupsCreated();
         layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
-        layout.listen(heard::add);
+        layout.addListener(heard::add);
     }
 
     @Test
     void onStep_newerPlan_isCurrentHeardAndKept() {
         layout.onStep(step(0, RowKind.PLAN, second));
         assertThat(layout.current()).isEqualTo(second);
-        assertThat(layout.recorded()).isTrue();
+        assertThat(layout.isRecorded()).isTrue();
         assertThat(heard).containsExactly(second);
         assertThat(identity.plan()).isEqualTo(second);
     }
@@ -57,17 +57,17 @@ final class LayoutTest {
     void onStep_otherRowsAndStreams_areIgnored() {
         layout.onStep(step(0, RowKind.OTHER, second));
         layout.onStep(step(4, RowKind.PLAN, second));
-        assertThat(layout.recorded()).isFalse();
+        assertThat(layout.isRecorded()).isFalse();
         assertThat(layout.current()).isEqualTo(first);
     }
 
     @Test
     void refresh_rowInTheStore_isReadOncePerPosition() {
         layout.refresh();
-        assertThat(layout.recorded()).isFalse();
+        assertThat(layout.isRecorded()).isFalse();
         store.planRow(first, 1);
         layout.refresh();
-        assertThat(layout.recorded()).isTrue();
+        assertThat(layout.isRecorded()).isTrue();
         assertThat(heard).isEmpty();
         store.planRow(second, 9);
         layout.refresh();

@@ -101,7 +101,7 @@ final class MemberNode {
             throw new UncheckedIOException(e);
         }
         entrance.start();
-        entrance.inForce().thenAcceptAsync(plan -> join(), ForkJoinPool.commonPool());
+        entrance.committed().thenAcceptAsync(plan -> join(), ForkJoinPool.commonPool());
     }
 
     private void join() {
@@ -146,7 +146,7 @@ final class MemberNode {
             channels.close();
         }
         entrance.close();
-        server.cut();
+        server.abort();
         threads.close();
         identity.close();
         server = null;

@@ -90,7 +90,7 @@ final class MembershipTest {
                 .untilAsserted(() -> assertThat(nodes.get(2)
                                 .reports()
                                 .report(nodes.get(1).nodeId())
-                                .copies()
+                                .replicas()
                                 .get(3)
                                 .seq())
                         .isEqualTo(50));
@@ -180,7 +180,7 @@ final class MembershipTest {
 
     private boolean tellsWholeCopy(MemberNode node, int segment) {
         PeerReport report = nodes.get(0).reports().report(node.nodeId());
-        return report != null && report.copies().get(segment).intact();
+        return report != null && report.replicas().get(segment).intact();
     }
 
     @Test

@@ -52,7 +52,7 @@ final class StalenessNode {
         this.member = member;
         this.members = members;
         NodeIdentity identity = new NodeIdentity(StoredIdentity.blank(id), saved -> {}, () -> {});
-        identity.replace(world.plan);
+        identity.joinRunningCluster(world.plan);
         TopologyTracker layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
         LocalState self = new LocalState(id, groups, store, segment -> true, this::nanos);
         ClockGuard guard = new ClockGuard(() -> Instant.EPOCH, this::nanos, ClockGuard.Settings.DEFAULT);
@@ -69,7 +69,7 @@ final class StalenessNode {
                 wire,
                 HeartbeatSettings.DEFAULT,
                 events,
-                new HeartbeatSender.Sinks(proofs, watch, freshness, (segment, ofTerm, owner) -> {}, clock));
+                new HeartbeatSender.Consumers(proofs, watch, freshness, (segment, ofTerm, owner) -> {}, clock));
         view = new ObservedCluster(self, layout, watch, freshness);
         apply(0);
         if (member) {
@@ -81,9 +81,9 @@ final class StalenessNode {
         return world.now + shift;
     }
 
-    private void proven(int segment, QuorumLeadershipCheck.Proof proof) {
+    private void proven(int segment, QuorumLeadershipCheck.Confirmation proof) {
         long asOf = world.mutation == StalenessWorld.Mutation.AS_OF_THE_ANSWER ? nanos() : proof.asOfNanos();
-        freshness.proven(segment, asOf);
+        freshness.recordLeadership(segment, asOf);
     }
 
     void work() {
@@ -111,7 +111,7 @@ final class StalenessNode {
         StalenessNode other = world.nodes.get(
                 world.plan.nodes().stream().map(NodeEntry::nodeId).toList().indexOf(to));
         tell(other, () -> {
-            HeartbeatReply reply = other.answers.answer(request);
+            HeartbeatReply reply = other.answers.respond(request);
             other.tell(this, () -> {
                 if (world.random.nextInt(8) == 0) {
                     future.completeExceptionally(new TimeoutException());

@@ -22,7 +22,7 @@ public final class TestPlans {
         }
         PeerAddresses peers =
                 PeerAddresses.of(entries.stream().map(NodeEntry::peerAddr).toList(), address);
-        return InitialTopology.draw(
+        return InitialTopology.create(
                 TestTerms.of(peers),
                 entries,
                 UUID.nameUUIDFromBytes(new byte[] {1}).toString());

@@ -13,8 +13,8 @@ class PeerProgressTest {
 
     @Test
     void heartbeats_tellOfTheCopiesThatNodesHave() {
-        PeerReport one = report("one", Map.of(3, new PeerReport.Copy(1, 17, true, null, 4)));
-        PeerReport two = report("two", Map.of(3, new PeerReport.Copy(1, 9, false, "one", 4)));
+        PeerReport one = report("one", Map.of(3, new PeerReport.Replica(1, 17, true, null, 4)));
+        PeerReport two = report("two", Map.of(3, new PeerReport.Replica(1, 9, false, "one", 4)));
         PeerReport three = report("three", Map.of());
         PeerProgress progress = PeerProgress.from(new PeerReports() {
             @Override
@@ -33,7 +33,7 @@ class PeerProgressTest {
         assertThat(progress.of(4)).isEmpty();
     }
 
-    private static PeerReport report(String nodeId, Map<Integer, PeerReport.Copy> copies) {
+    private static PeerReport report(String nodeId, Map<Integer, PeerReport.Replica> copies) {
         return new PeerReport(nodeId, 0, Set.of(), Map.of(), copies);
     }
 }

@@ -218,9 +218,9 @@ public final class IncarnationReconciler implements AutoCloseable {
 
     private int heard(int segment) {
         return ports.reports().reports().stream()
-                .map(report -> report.copies().get(segment))
+                .map(report -> report.replicas().get(segment))
                 .filter(copy -> copy != null)
-                .mapToInt(PeerReport.Copy::incarnation)
+                .mapToInt(PeerReport.Replica::incarnation)
                 .max()
                 .orElse(0);
     }

@@ -89,9 +89,9 @@ final class LocalReplicaInspector {
 
     private long heard(int segment, int incarnation) {
         return reports.reports().stream()
-                .map(report -> report.copies().get(segment))
+                .map(report -> report.replicas().get(segment))
                 .filter(copy -> copy != null && copy.incarnation() == incarnation)
-                .mapToLong(PeerReport.Copy::seq)
+                .mapToLong(PeerReport.Replica::seq)
                 .max()
                 .orElse(0);
     }

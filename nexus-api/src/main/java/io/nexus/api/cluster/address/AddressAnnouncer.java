@@ -73,7 +73,7 @@ public final class AddressAnnouncer implements HeartbeatTransport {
         }
         var unused = client.announce(peer.peerAddr()).whenComplete((reply, failure) -> {
             inFlight.remove(peer.nodeId());
-            if (failure == null && client.marks().forgot(reply.getTold())) {
+            if (failure == null && client.marks().lacks(reply.getTold())) {
                 stop.accept(DataDirectoryException.supersededCopy(peer.name()));
             }
         });

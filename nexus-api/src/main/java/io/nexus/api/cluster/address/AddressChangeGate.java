@@ -125,7 +125,7 @@ public final class AddressChangeGate implements AutoCloseable {
             }
         });
         for (HelloReply reply : replies.values()) {
-            if (client.marks().forgot(reply.getTold())) {
+            if (client.marks().lacks(reply.getTold())) {
                 throw DataDirectoryException.supersededCopy(reply.getNode().getName());
             }
         }
@@ -139,7 +139,7 @@ public final class AddressChangeGate implements AutoCloseable {
             retry(tooFewReplies(plan, peers.keySet(), required));
             return;
         }
-        client.marks().raise(plan.nodes().stream().map(NodeEntry::nodeId).toList());
+        client.marks().advance(plan.nodes().stream().map(NodeEntry::nodeId).toList());
         callAll(peers.values(), client::announce, replies -> {
             List<String> failures = new ArrayList<>();
             peers.forEach((nodeId, address) -> {
@@ -160,33 +160,36 @@ public final class AddressChangeGate implements AutoCloseable {
     }
 
     private boolean isAccepted(AnnounceReply reply, String peerName) {
-        if (client.marks().forgot(reply.getTold())) {
+        if (client.marks().lacks(reply.getTold())) {
             throw DataDirectoryException.supersededCopy(peerName);
         }
         if (reply.getConflict()) {
-            throw DataDirectoryException.otherConfiguration(
+            throw DataDirectoryException.configurationMismatch(
                     "Node " + peerName + " refuses this node's new address: " + reply.getRefusal() + ".");
         }
         return reply.getRefusal().isEmpty();
     }
 
     private List<String> tooFewReplies(ClusterPlan plan, Set<String> replied, int required) {
-        List<String> silent = plan.nodes().stream()
+        List<String> unreachable = plan.nodes().stream()
                 .filter(node -> !node.nodeId().equals(client.self().nodeId()) && !replied.contains(node.nodeId()))
                 .map(NodeEntry::name)
                 .toList();
         return List.of("this node has a new address, which " + required
                 + " of the other nodes must accept, but it has no"
-                + " reply from " + String.join(", ", silent) + ". Start those nodes, or list their new addresses in"
+                + " reply from " + String.join(", ", unreachable)
+                + ". Start those nodes, or list their new addresses in"
                 + " cluster.peers. If they stay down and you are sure that this node no longer runs at its old address,"
                 + " create the file " + confirmation);
     }
 
-    private void retry(List<String> why) {
-        if (!why.equals(reasons)) {
-            log.atInfo().addKeyValue("reasons", why).log("Waiting for the other nodes to accept the new address");
+    private void retry(List<String> newReasons) {
+        if (!newReasons.equals(reasons)) {
+            log.atInfo()
+                    .addKeyValue("reasons", newReasons)
+                    .log("Waiting for the other nodes to accept the new address");
         }
-        reasons = List.copyOf(why);
+        reasons = List.copyOf(newReasons);
         thread.after(retryInterval.toMillis(), () -> step(this::discover));
     }
 

@@ -82,7 +82,7 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
     }
 
     private static Optional<String> malformed(NodeEntry node, List<DiskMark> runs) {
-        if (runs.size() > DiskMarks.RUNS
+        if (runs.size() > DiskMarks.MAX_RUNS
                 || !runs.stream().allMatch(run -> run.getNodeId().equals(node.nodeId()))) {
             return Optional.of("the announcement has invalid disk marks");
         }
@@ -96,10 +96,10 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
     }
 
     private Optional<AnnounceReply> refuseOutdated(NodeEntry node, List<DiskMark> runs) {
-        DiskMark told = marks.toldBy(node.nodeId());
-        return DiskMarks.forgot(node.nodeId(), runs, told)
+        DiskMark knownMark = marks.peerMark(node.nodeId());
+        return DiskMarks.lacks(node.nodeId(), runs, knownMark)
                 ? Optional.of(refusal("it knows a newer data directory of this node").toBuilder()
-                        .setTold(told)
+                        .setTold(knownMark)
                         .build())
                 : Optional.empty();
     }
@@ -111,7 +111,7 @@ public final class AddressEndpoint extends AddressServiceGrpc.AddressServiceImpl
             return outdated.get();
         }
         if (!runs.isEmpty()) {
-            marks.heard(runs.get(runs.size() - 1));
+            marks.recordPeerMark(runs.get(runs.size() - 1));
         }
         announced.accept(recorded, node);
         log.atInfo()

@@ -30,7 +30,7 @@ public final class AddressRecorder {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeEntry self;
-    private final TopologyTracker layout;
+    private final TopologyTracker topology;
     private final CommandRouter router;
     private final BooleanSupplier acceptedByPeers;
     private final LongSupplier nanos;
@@ -47,21 +47,21 @@ public final class AddressRecorder {
      */
     public AddressRecorder(
             NodeEntry self,
-            TopologyTracker layout,
+            TopologyTracker topology,
             CommandRouter router,
             BooleanSupplier acceptedByPeers,
             LongSupplier nanos) {
         this.self = self;
-        this.layout = layout;
+        this.topology = topology;
         this.router = router;
         this.acceptedByPeers = acceptedByPeers;
         this.nanos = nanos;
-        this.delaysReadiness = canRecord(layout.current());
+        this.delaysReadiness = canRecord(topology.current());
         this.notBeforeNanos = nanos.getAsLong();
     }
 
     public void poll() {
-        ClusterPlan plan = layout.current();
+        ClusterPlan plan = topology.current();
         long now = nanos.getAsLong();
         if (outdatedEntry(plan).isEmpty()
                 || !canRecord(plan)
@@ -82,11 +82,11 @@ public final class AddressRecorder {
                         ReplicaAssignments.commandId(command.toString()),
                         command,
                         System.nanoTime() + SUBMIT_TIMEOUT_NANOS)
-                .whenComplete((decided, failure) -> {
+                .whenComplete((result, failure) -> {
                     if (failure != null) {
                         lastFailure = RpcFailureText.text(failure);
                     } else {
-                        lastFailure = decided.outcome() instanceof Outcome.Rejected rejected ? rejected.detail() : "";
+                        lastFailure = result.outcome() instanceof Outcome.Rejected rejected ? rejected.detail() : "";
                     }
                 });
     }
@@ -101,7 +101,7 @@ public final class AddressRecorder {
     }
 
     private Optional<String> describe() {
-        ClusterPlan plan = layout.current();
+        ClusterPlan plan = topology.current();
         String failure = lastFailure;
         String next = canRecord(plan)
                 ? "The meta group has not recorded the change yet" + (failure.isEmpty() ? "" : ": " + failure)
@@ -120,9 +120,9 @@ public final class AddressRecorder {
         return String.join(", ", differences);
     }
 
-    private static void addDifference(List<String> differences, String what, String recorded, String configured) {
+    private static void addDifference(List<String> differences, String label, String recorded, String configured) {
         if (!recorded.equals(configured)) {
-            differences.add(what + " " + recorded + " instead of " + configured);
+            differences.add(label + " " + recorded + " instead of " + configured);
         }
     }
 

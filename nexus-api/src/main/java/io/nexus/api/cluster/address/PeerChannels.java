@@ -21,26 +21,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerChannels implements Peers, AutoCloseable {
     private final String selfId;
-    private final TopologyTracker layout;
+    private final TopologyTracker topology;
     private final PeerDialer dialer;
     private volatile List<NodeEntry> others = List.of();
-    private volatile Map<String, Pair> pairs = Map.of();
+    private volatile Map<String, ChannelPair> pairs = Map.of();
     private AnnouncedAddresses announced = new AnnouncedAddresses();
     private boolean closed;
 
-    public PeerChannels(String selfId, TopologyTracker layout) {
+    public PeerChannels(String selfId, TopologyTracker topology) {
         this.selfId = selfId;
-        this.dialer = new PeerDialer(layout.current().clusterId(), selfId);
-        this.layout = layout;
-        layout.listen(plan -> follow());
-        follow();
+        this.dialer = new PeerDialer(topology.current().clusterId(), selfId);
+        this.topology = topology;
+        topology.addListener(plan -> updateChannels());
+        updateChannels();
     }
 
     /** Makes announced addresses override those of the topology from now on. */
-    public synchronized void prefer(AnnouncedAddresses addresses) {
+    public synchronized void overrideWith(AnnouncedAddresses addresses) {
         announced = addresses;
-        addresses.onChange(this::follow);
-        follow();
+        addresses.onChange(this::updateChannels);
+        updateChannels();
     }
 
     @Override
@@ -55,13 +55,13 @@ public final class PeerChannels implements Peers, AutoCloseable {
 
     @Override
     public @Nullable Channel live(String nodeId) {
-        Pair pair = pairs.get(nodeId);
+        ChannelPair pair = pairs.get(nodeId);
         return pair == null ? null : pair.live;
     }
 
     @Override
     public @Nullable Channel bulk(String nodeId) {
-        Pair pair = pairs.get(nodeId);
+        ChannelPair pair = pairs.get(nodeId);
         return pair == null ? null : pair.bulk;
     }
 
@@ -69,10 +69,10 @@ public final class PeerChannels implements Peers, AutoCloseable {
      * Reconnects immediately if the last connection attempt failed; gRPC's own backoff would wait up to two minutes.
      * Called when a heartbeat to the node fails.
      */
-    public void hurry(String nodeId) {
-        Pair pair = pairs.get(nodeId);
+    public void resetBackoff(String nodeId) {
+        ChannelPair pair = pairs.get(nodeId);
         if (pair != null) {
-            pair.each(channel -> {
+            pair.forEach(channel -> {
                 if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
                     channel.resetConnectBackoff();
                 }
@@ -84,28 +84,28 @@ public final class PeerChannels implements Peers, AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        pairs.values().forEach(Pair::close);
+        pairs.values().forEach(ChannelPair::close);
     }
 
-    private synchronized void follow() {
+    private synchronized void updateChannels() {
         if (closed) {
             return;
         }
-        ClusterPlan plan = layout.current();
+        ClusterPlan plan = topology.current();
         plan.nodes().forEach(announced::expire);
-        List<NodeEntry> roster = plan.nodes().stream()
+        List<NodeEntry> peers = plan.nodes().stream()
                 .filter(entry -> !entry.nodeId().equals(selfId))
                 .map(announced::resolve)
                 .toList();
-        Map<String, Pair> next = new HashMap<>();
-        for (NodeEntry entry : roster) {
-            Pair known = pairs.get(entry.nodeId());
+        Map<String, ChannelPair> next = new HashMap<>();
+        for (NodeEntry entry : peers) {
+            ChannelPair known = pairs.get(entry.nodeId());
             boolean keep = known != null && known.address.equals(entry.peerAddr());
-            next.put(entry.nodeId(), keep ? known : new Pair(entry.peerAddr(), dialer));
+            next.put(entry.nodeId(), keep ? known : new ChannelPair(entry.peerAddr(), dialer));
         }
-        Map<String, Pair> before = pairs;
+        Map<String, ChannelPair> before = pairs;
         pairs = Map.copyOf(next);
-        others = roster;
+        others = peers;
         before.forEach((nodeId, pair) -> {
             if (next.get(nodeId) != pair) {
                 pair.close();
@@ -113,18 +113,18 @@ public final class PeerChannels implements Peers, AutoCloseable {
         });
     }
 
-    private static final class Pair {
+    private static final class ChannelPair {
         private final String address;
         private final ManagedChannel live;
         private final ManagedChannel bulk;
 
-        Pair(String address, PeerDialer dialer) {
+        ChannelPair(String address, PeerDialer dialer) {
             this.address = address;
             this.live = dialer.dial(address);
             this.bulk = dialer.dialBulk(address);
         }
 
-        void each(Consumer<ManagedChannel> action) {
+        void forEach(Consumer<ManagedChannel> action) {
             action.accept(live);
             action.accept(bulk);
         }

@@ -13,9 +13,10 @@ import java.util.List;
  * @param self this node's name and advertised addresses
  * @param peers the peer addresses of the initial nodes
  * @param settings the settings that are fixed for the life of the cluster
- * @param members the replication factor; a smaller cluster has one voting replica per node
+ * @param replicationFactor the replication factor; a smaller cluster has one voting replica per node
  */
-public record BootstrapConfig(NodeAddresses self, PeerAddresses peers, ImmutableSettings settings, int members) {
+public record BootstrapConfig(
+        NodeAddresses self, PeerAddresses peers, ImmutableSettings settings, int replicationFactor) {
     public BootstrapConfig {
         if (!self.peerAddr().equals(peers.self())) {
             throw new IllegalArgumentException("advertised peer address " + self.peerAddr()
@@ -23,44 +24,45 @@ public record BootstrapConfig(NodeAddresses self, PeerAddresses peers, Immutable
         }
     }
 
-    FoundingSettings wire() {
+    FoundingSettings toMessage() {
         String clusterId = settings.clusterId();
         return FoundingSettings.newBuilder()
                 .setSegmentCount(settings.segmentCount())
                 .setHashSeed(settings.hashSeed())
                 .setFormatVersion(settings.formatVersion())
                 .setVirtualNodes(settings.virtualNodes())
-                .setMembers(members)
+                .setMembers(replicationFactor)
                 .setClusterId(clusterId == null ? "" : clusterId)
                 .build();
     }
 
     /** Describes each setting in which another node's configuration differs from this one. */
     List<String> differences(FoundingSettings other) {
-        List<String> words = new ArrayList<>();
+        List<String> descriptions = new ArrayList<>();
         try {
-            words.addAll(differences(new ImmutableSettings(
+            descriptions.addAll(differences(new ImmutableSettings(
                     other.getClusterId().isEmpty() ? null : other.getClusterId(),
                     other.getSegmentCount(),
                     other.getHashSeed(),
                     other.getFormatVersion(),
                     other.getVirtualNodes())));
         } catch (IllegalArgumentException e) {
-            words.add("its settings are invalid: " + e.getMessage());
+            descriptions.add("its settings are invalid: " + e.getMessage());
         }
-        if (members != other.getMembers()) {
-            words.add(inWords("hashring.replication", String.valueOf(other.getMembers()), String.valueOf(members)));
+        if (replicationFactor != other.getMembers()) {
+            descriptions.add(describe(
+                    "hashring.replication", String.valueOf(other.getMembers()), String.valueOf(replicationFactor)));
         }
-        return words;
+        return descriptions;
     }
 
     List<String> differences(ImmutableSettings theirs) {
         return settings.differences(theirs).stream()
-                .map(difference -> inWords(difference.key(), difference.other(), difference.mine()))
+                .map(difference -> describe(difference.key(), difference.other(), difference.ours()))
                 .toList();
     }
 
-    private static String inWords(String key, String theirs, String mine) {
-        return key + " is " + theirs + " there but " + mine + " here";
+    private static String describe(String key, String theirs, String ours) {
+        return key + " is " + theirs + " there but " + ours + " here";
     }
 }

@@ -20,23 +20,23 @@ import org.jspecify.annotations.Nullable;
  * methods are pure. {@link BootstrapProtocol} describes the protocol and its safety argument.
  */
 final class BootstrapPolicy {
-    private static final String START_AGAIN =
+    private static final String RESTART_ADVICE =
             " The cluster has not served any request yet: stop all nodes, empty their data directories"
                     + " and start them again.";
 
-    private final BootstrapConfig terms;
+    private final BootstrapConfig config;
 
-    BootstrapPolicy(BootstrapConfig terms) {
-        this.terms = terms;
+    BootstrapPolicy(BootstrapConfig config) {
+        this.config = config;
     }
 
     /** Returns the addresses to send Hello to: the configured peers while blank, then the nodes of the topology. */
-    List<String> targets(StoredIdentity me) {
-        ClusterPlan plan = me.plan();
+    List<String> targets(StoredIdentity identity) {
+        ClusterPlan plan = identity.plan();
         return plan == null
-                ? terms.peers().others()
+                ? config.peers().others()
                 : plan.nodes().stream()
-                        .filter(entry -> !entry.nodeId().equals(me.nodeId()))
+                        .filter(entry -> !entry.nodeId().equals(identity.nodeId()))
                         .map(NodeEntry::peerAddr)
                         .sorted()
                         .toList();
@@ -45,47 +45,48 @@ final class BootstrapPolicy {
     /**
      * Decides on the next action after one round of Hello calls.
      *
-     * @param answers the result of the call to each target, by address
+     * @param results the result of the call to each target, by address
      */
-    Verdict judge(StoredIdentity me, Map<String, Answer<HelloReply>> answers) {
-        Map<String, Answer<HelloReply>> sorted = new TreeMap<>(answers);
-        ClusterPlan plan = me.plan();
-        return plan == null ? judgeBlank(me, sorted) : judgeAccepted(me, plan, sorted);
+    Decision decide(StoredIdentity identity, Map<String, CallResult<HelloReply>> results) {
+        Map<String, CallResult<HelloReply>> sorted = new TreeMap<>(results);
+        ClusterPlan plan = identity.plan();
+        return plan == null ? decideWhileBlank(identity, sorted) : decideAfterAccepting(identity, plan, sorted);
     }
 
-    private Verdict judgeBlank(StoredIdentity me, Map<String, Answer<HelloReply>> answers) {
-        List<String> inForce = largestCluster(answers);
-        if (inForce.size() * 2 > answers.size()) {
-            return new Verdict(Action.REPLACE, List.of(), inForce);
+    private Decision decideWhileBlank(StoredIdentity identity, Map<String, CallResult<HelloReply>> results) {
+        List<String> clusterMembers = largestCluster(results);
+        if (clusterMembers.size() * 2 > results.size()) {
+            return new Decision(Action.REPLACE, List.of(), clusterMembers);
         }
         List<String> reasons = new ArrayList<>();
-        Set<String> ids = new HashSet<>(Set.of(me.nodeId()));
-        Map<String, String> named =
-                new HashMap<>(Map.of(terms.self().name(), terms.peers().self()));
-        answers.forEach((address, answer) -> {
-            HelloReply reply = answer.reply();
+        Set<String> ids = new HashSet<>(Set.of(identity.nodeId()));
+        Map<String, String> addressesByName =
+                new HashMap<>(Map.of(config.self().name(), config.peers().self()));
+        results.forEach((address, result) -> {
+            HelloReply reply = result.reply();
             if (reply == null) {
-                reasons.add("no reply from peer " + address + ": " + answer.failure());
+                reasons.add("no reply from peer " + address + ": " + result.failure());
             } else {
-                reasons.addAll(misfits(address, reply, ids));
+                reasons.addAll(incompatibilities(address, reply, ids));
                 if (ids.add(reply.getNode().getNodeId())) {
-                    reasons.addAll(namesake(address, reply.getNode().getName(), named));
+                    reasons.addAll(duplicateName(address, reply.getNode().getName(), addressesByName));
                 }
             }
         });
         if (!reasons.isEmpty()) {
-            return new Verdict(Action.WAIT, reasons, List.of());
+            return new Decision(Action.WAIT, reasons, List.of());
         }
-        String founder = terms.peers().bootstrapNode();
-        return founder.equals(terms.peers().self())
-                ? new Verdict(Action.DRAW, List.of(), List.of())
-                : new Verdict(Action.WAIT, List.of("waiting for " + founder + " to bootstrap the cluster"), List.of());
+        String proposer = config.peers().bootstrapNode();
+        return proposer.equals(config.peers().self())
+                ? new Decision(Action.CREATE_TOPOLOGY, List.of(), List.of())
+                : new Decision(
+                        Action.WAIT, List.of("waiting for " + proposer + " to bootstrap the cluster"), List.of());
     }
 
-    private static List<String> largestCluster(Map<String, Answer<HelloReply>> answers) {
+    private static List<String> largestCluster(Map<String, CallResult<HelloReply>> results) {
         Map<String, List<String>> clusters = new HashMap<>();
-        answers.forEach((address, answer) -> {
-            HelloReply reply = answer.reply();
+        results.forEach((address, result) -> {
+            HelloReply reply = result.reply();
             if (reply != null && reply.getInForce()) {
                 clusters.computeIfAbsent(reply.getClusterId(), id -> new ArrayList<>())
                         .add(address);
@@ -97,10 +98,10 @@ final class BootstrapPolicy {
     }
 
     /** Returns the reasons why this peer's reply prevents bootstrap; empty if there are none. */
-    private List<String> misfits(String address, HelloReply reply, Set<String> ids) {
-        String there = reply.getNode().getPeerAddr();
-        if (reply.getNode().getNodeId().isEmpty() || !there.equals(address)) {
-            return List.of("the node at " + address + " advertises the address " + there
+    private List<String> incompatibilities(String address, HelloReply reply, Set<String> ids) {
+        String advertised = reply.getNode().getPeerAddr();
+        if (reply.getNode().getNodeId().isEmpty() || !advertised.equals(address)) {
+            return List.of("the node at " + address + " advertises the address " + advertised
                     + ": use that address in cluster.peers");
         }
         if (ids.contains(reply.getNode().getNodeId())) {
@@ -108,107 +109,108 @@ final class BootstrapPolicy {
                     + " data directory was copied");
         }
         if (!reply.getBlank()) {
-            return List.of(belongs(address, reply));
+            return List.of(describeExistingCluster(address, reply));
         }
         List<String> reasons = new ArrayList<>();
-        if (!terms.peers().all().equals(reply.getPeersList())) {
+        if (!config.peers().all().equals(reply.getPeersList())) {
             reasons.add("peer " + address + " was started with another peer list, "
-                    + terms.peers().difference(reply.getPeersList()) + ": give all nodes the same list");
+                    + config.peers().difference(reply.getPeersList()) + ": give all nodes the same list");
         }
-        for (String difference : terms.differences(reply.getSettings())) {
+        for (String difference : config.differences(reply.getSettings())) {
             reasons.add("peer " + address + " is configured differently: " + difference);
         }
         return reasons;
     }
 
     /** Reports a duplicate node name. Names must be unique because status and metrics identify nodes by name. */
-    private static List<String> namesake(String address, String name, Map<String, String> named) {
-        String other = named.putIfAbsent(name, address);
+    private static List<String> duplicateName(String address, String name, Map<String, String> addressesByName) {
+        String other = addressesByName.putIfAbsent(name, address);
         return other == null
                 ? List.of()
                 : List.of("the nodes at " + other + " and " + address + " are both named " + name
                         + ": give each a unique cluster.peer_id");
     }
 
-    private String belongs(String address, HelloReply reply) {
+    private String describeExistingCluster(String address, HelloReply reply) {
         String cluster = "peer " + address + " belongs to cluster " + reply.getClusterId();
         if (reply.getInForce()) {
             return cluster + " already, but no majority of the peers does: start the other peers, or change"
                     + " cluster.peers if this node should not join that cluster";
         }
-        return terms.peers().bootstrapNode().equals(terms.peers().self())
-                ? cluster + ", which this node was bootstrapping when it lost its disk." + START_AGAIN
+        return config.peers().bootstrapNode().equals(config.peers().self())
+                ? cluster + ", which this node was bootstrapping when it lost its disk." + RESTART_ADVICE
                 : cluster + ", which is being bootstrapped; waiting for the topology from "
-                        + terms.peers().bootstrapNode();
+                        + config.peers().bootstrapNode();
     }
 
-    private Verdict judgeAccepted(StoredIdentity me, ClusterPlan plan, Map<String, Answer<HelloReply>> answers) {
+    private Decision decideAfterAccepting(
+            StoredIdentity identity, ClusterPlan plan, Map<String, CallResult<HelloReply>> results) {
         List<String> reasons = new ArrayList<>();
         List<String> blank = new ArrayList<>();
         Map<String, NodeEntry> entries =
                 plan.nodes().stream().collect(Collectors.toMap(NodeEntry::peerAddr, entry -> entry));
-        for (Map.Entry<String, Answer<HelloReply>> answer : answers.entrySet()) {
-            String address = answer.getKey();
-            HelloReply reply = answer.getValue().reply();
+        for (Map.Entry<String, CallResult<HelloReply>> result : results.entrySet()) {
+            String address = result.getKey();
+            HelloReply reply = result.getValue().reply();
             if (reply == null) {
                 reasons.add("no reply from peer " + address + ": "
-                        + answer.getValue().failure());
+                        + result.getValue().failure());
                 continue;
             }
-            boolean same = reply.getClusterId().equals(plan.clusterId());
-            if (same && reply.getInForce()) {
-                return new Verdict(Action.START, List.of(), List.of());
+            boolean sameCluster = reply.getClusterId().equals(plan.clusterId());
+            if (sameCluster && reply.getInForce()) {
+                return new Decision(Action.START, List.of(), List.of());
             }
             NodeEntry entry = entries.get(address);
             if (entry == null || !entry.nodeId().equals(reply.getNode().getNodeId())) {
                 reasons.add("the node at " + address + " is not the one listed in the initial topology of cluster "
-                        + plan.clusterId() + ": it lost its disk." + START_AGAIN);
+                        + plan.clusterId() + ": it lost its disk." + RESTART_ADVICE);
             } else if (reply.getBlank()) {
                 blank.add(address);
-            } else if (!same) {
-                reasons.add(
-                        "peer " + address + " belongs to another cluster, " + reply.getClusterId() + "." + START_AGAIN);
+            } else if (!sameCluster) {
+                reasons.add("peer " + address + " belongs to another cluster, " + reply.getClusterId() + "."
+                        + RESTART_ADVICE);
             }
         }
         if (reasons.isEmpty() && blank.isEmpty()) {
-            return new Verdict(Action.START, List.of(), List.of());
+            return new Decision(Action.START, List.of(), List.of());
         }
         if (!blank.isEmpty()) {
             reasons.add("waiting for the initial topology of cluster " + plan.clusterId() + " to be accepted by "
                     + String.join(", ", blank));
         }
-        boolean founder = InitialTopology.founder(plan).nodeId().equals(me.nodeId());
-        return new Verdict(founder && !blank.isEmpty() ? Action.OFFER : Action.WAIT, reasons, blank);
+        boolean proposer = InitialTopology.proposer(plan).nodeId().equals(identity.nodeId());
+        return new Decision(proposer && !blank.isEmpty() ? Action.PROPOSE : Action.WAIT, reasons, blank);
     }
 
     /** Returns the reason to refuse a proposed initial topology, or null if this node accepts it. */
     @Nullable
-    String refusal(StoredIdentity me, ClusterPlan offered, List<String> offererPeers) {
-        ClusterPlan known = me.plan();
+    String reasonToRefuse(StoredIdentity identity, ClusterPlan proposed, List<String> proposerPeers) {
+        ClusterPlan known = identity.plan();
         if (known != null) {
-            return known.clusterId().equals(offered.clusterId())
+            return known.clusterId().equals(proposed.clusterId())
                     ? null
                     : "this node has already accepted the topology of cluster " + known.clusterId();
         }
-        if (!terms.peers().all().equals(offererPeers)) {
+        if (!config.peers().all().equals(proposerPeers)) {
             return "the proposer was started with another peer list than this node, "
-                    + terms.peers().difference(offererPeers);
+                    + config.peers().difference(proposerPeers);
         }
         List<String> addresses =
-                offered.nodes().stream().map(NodeEntry::peerAddr).sorted().toList();
-        if (!addresses.equals(terms.peers().all())) {
+                proposed.nodes().stream().map(NodeEntry::peerAddr).sorted().toList();
+        if (!addresses.equals(config.peers().all())) {
             return "the nodes in the topology differ from the peer list";
         }
-        Set<String> ids = offered.nodes().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
-        if (ids.size() != addresses.size() || !offered.seats().stream().allMatch(ids::containsAll)) {
+        Set<String> ids = proposed.nodes().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
+        if (ids.size() != addresses.size() || !proposed.seats().stream().allMatch(ids::containsAll)) {
             return "the topology is inconsistent";
         }
-        if (!offered.nodes().contains(terms.self().entry(me.nodeId()))) {
+        if (!proposed.nodes().contains(config.self().entry(identity.nodeId()))) {
             return "the topology lists another node at this node's address: this node lost its disk, or its"
                     + " addresses changed."
-                    + START_AGAIN;
+                    + RESTART_ADVICE;
         }
-        List<String> differences = terms.differences(ImmutableSettings.of(offered));
+        List<String> differences = config.differences(ImmutableSettings.of(proposed));
         return differences.isEmpty() ? null : String.join("; ", differences);
     }
 
@@ -217,7 +219,7 @@ final class BootstrapPolicy {
      *
      * @param failure the reason why there is no reply; empty if there is one
      */
-    record Answer<T>(@Nullable T reply, String failure) {}
+    record CallResult<T>(@Nullable T reply, String failure) {}
 
     /**
      * The next action of this node.
@@ -225,15 +227,15 @@ final class BootstrapPolicy {
      * @param reasons the reasons why this node is not in a cluster yet
      * @param addresses the peers that the action applies to
      */
-    record Verdict(Action action, List<String> reasons, List<String> addresses) {}
+    record Decision(Action action, List<String> reasons, List<String> addresses) {}
 
     enum Action {
         /** Retry after a delay. */
         WAIT,
         /** Create the initial topology and accept it locally. */
-        DRAW,
+        CREATE_TOPOLOGY,
         /** Propose the accepted topology to the given peers. */
-        OFFER,
+        PROPOSE,
         /** The topology is committed, so the node may start its Raft groups. */
         START,
         /**

@@ -1,8 +1,8 @@
 package io.nexus.api.cluster.bootstrap;
 
 import io.nexus.api.cluster.TopologyMapper;
-import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Answer;
-import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Verdict;
+import io.nexus.api.cluster.bootstrap.BootstrapPolicy.CallResult;
+import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Decision;
 import io.nexus.api.cluster.identity.BootstrapStage;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeIdentity;
@@ -62,23 +62,23 @@ import org.slf4j.LoggerFactory;
  */
 public final class BootstrapProtocol implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BootstrapProtocol.class);
-    private static final int SLOWEST = 6;
+    private static final int MAX_BACKOFF_FACTOR = 6;
 
     private final NodeIdentity identity;
-    private final BootstrapConfig terms;
-    private final BootstrapPolicy rules;
-    private final BootstrapResponder answers;
-    private final BootstrapTransport wire;
+    private final BootstrapConfig config;
+    private final BootstrapPolicy policy;
+    private final BootstrapResponder responder;
+    private final BootstrapTransport transport;
 
     private final EventThread thread;
     private final Duration interval;
-    private final CompletableFuture<ClusterPlan> inForce = new CompletableFuture<>();
+    private final CompletableFuture<ClusterPlan> committed = new CompletableFuture<>();
     private volatile List<String> reasons = List.of("this node is starting");
     private volatile boolean closed;
-    private int idleRounds;
+    private int unchangedRounds;
     private int replaceAttempts;
-    private @Nullable JoinClient joining;
-    private @Nullable DiskRollbackCheck imageCheck;
+    private @Nullable JoinClient joinClient;
+    private @Nullable DiskRollbackCheck rollbackCheck;
 
     /**
      * @param thread runs the protocol; this object does not close it
@@ -86,55 +86,55 @@ public final class BootstrapProtocol implements AutoCloseable {
      */
     public BootstrapProtocol(
             NodeIdentity identity,
-            BootstrapConfig terms,
-            BootstrapTransport wire,
+            BootstrapConfig config,
+            BootstrapTransport transport,
             EventThread thread,
             Duration interval) {
         this.identity = identity;
-        this.terms = terms;
-        this.rules = new BootstrapPolicy(terms);
-        this.answers = new BootstrapResponder(identity, terms, rules, thread);
-        this.wire = wire;
+        this.config = config;
+        this.policy = new BootstrapPolicy(config);
+        this.responder = new BootstrapResponder(identity, config, policy, thread);
+        this.transport = transport;
 
         this.thread = thread;
         this.interval = interval;
     }
 
     public void start() {
-        thread.run(this::retry);
+        thread.run(this::startRound);
     }
 
     /**
      * Makes a restarting node check with its peers for rolled-back disks before it starts. Call before {@link #start}.
      */
-    void guard(DiskRollbackCheck check) {
-        imageCheck = check;
+    void checkForRollback(DiskRollbackCheck check) {
+        rollbackCheck = check;
     }
 
     /** Makes a blank node join a running cluster instead of bootstrapping one. Call before {@link #start}. */
-    void order(JoinClient order) {
-        joining = order;
+    void joinWith(JoinClient client) {
+        joinClient = client;
     }
 
     /**
      * Completes with the topology once it is committed. Fails if the disk fails, if a disk was rolled back, or with
      * {@link JoinRefusedException}; the node must then stop.
      */
-    public CompletableFuture<ClusterPlan> inForce() {
-        return inForce;
+    public CompletableFuture<ClusterPlan> committed() {
+        return committed;
     }
 
     /** Returns the reasons why this node is not in a cluster yet, for the operator; empty once it is. */
     public List<String> reasons() {
         List<String> all = new ArrayList<>(reasons);
-        if (!inForce.isDone()) {
-            all.addAll(answers.complaints());
+        if (!committed.isDone()) {
+            all.addAll(responder.recentProblems());
         }
         return all;
     }
 
-    public BootstrapResponder answers() {
-        return answers;
+    public BootstrapResponder responder() {
+        return responder;
     }
 
     /** Stops the protocol: no further round begins. */
@@ -143,67 +143,70 @@ public final class BootstrapProtocol implements AutoCloseable {
         closed = true;
     }
 
-    private void retry() {
-        attempt(this::round);
+    private void startRound() {
+        runStep(this::runRound);
     }
 
-    private void round() {
-        if (closed || inForce.isDone()) {
+    private void runRound() {
+        if (closed || committed.isDone()) {
             return;
         }
-        StoredIdentity me = identity.stored();
-        ClusterPlan plan = me.plan();
-        JoinClient order = joining;
-        DiskRollbackCheck check = imageCheck;
-        if (me.stage() == BootstrapStage.FOUNDED && check != null && plan != null) {
-            imageCheck = null;
-            HelloRequest hello = hello(me);
-            Consumer<Map<String, Answer<HelloReply>>> accuse = heard ->
-                    gather(check.forgetful(heard), to -> wire.hello(to, check.accuse(hello)), unused -> round());
-            gather(
-                    rules.targets(me),
-                    to -> wire.hello(to, check.ask(hello)),
-                    heard -> check.judge(heard, plan)
-                            .ifPresentOrElse(inForce::completeExceptionally, () -> accuse.accept(heard)));
+        StoredIdentity stored = identity.stored();
+        ClusterPlan plan = stored.plan();
+        JoinClient client = joinClient;
+        DiskRollbackCheck check = rollbackCheck;
+        if (stored.stage() == BootstrapStage.FOUNDED && check != null && plan != null) {
+            rollbackCheck = null;
+            HelloRequest hello = hello(stored);
+            Consumer<Map<String, CallResult<HelloReply>>> stopRolledBackPeers = results -> callAll(
+                    check.rolledBackAddresses(results),
+                    to -> transport.hello(to, check.withStopDemand(hello)),
+                    unused -> runRound());
+            callAll(
+                    policy.targets(stored),
+                    to -> transport.hello(to, check.withMarkQuery(hello)),
+                    results -> check.evaluate(results, plan)
+                            .ifPresentOrElse(
+                                    committed::completeExceptionally, () -> stopRolledBackPeers.accept(results)));
             return;
         }
-        if (me.stage().inForce() && plan != null) {
+        if (stored.stage().isCommitted() && plan != null) {
             reasons = List.of();
-            if (order != null) {
-                order.complete();
+            if (client != null) {
+                client.complete();
             }
-            noteOtherList(plan);
-            inForce.complete(plan);
+            warnIfPeerListDiffers(plan);
+            committed.complete(plan);
             return;
         }
-        if (plan == null && order != null) {
-            join(me, order);
+        if (plan == null && client != null) {
+            join(stored, client);
             return;
         }
-        HelloRequest hello = hello(me);
-        gather(rules.targets(me), address -> wire.hello(address, hello), heard -> act(me, heard));
+        HelloRequest hello = hello(stored);
+        callAll(policy.targets(stored), address -> transport.hello(address, hello), results -> act(stored, results));
     }
 
-    private HelloRequest hello(StoredIdentity me) {
-        ClusterPlan plan = me.plan();
+    private HelloRequest hello(StoredIdentity stored) {
+        ClusterPlan plan = stored.plan();
         return HelloRequest.newBuilder()
-                .setFrom(TopologyMapper.toWire(terms.self().entry(me.nodeId())))
+                .setFrom(TopologyMapper.toWire(config.self().entry(stored.nodeId())))
                 .setClusterId(plan == null ? "" : plan.clusterId())
-                .addAllPeers(terms.peers().all())
+                .addAllPeers(config.peers().all())
                 .build();
     }
 
     /**
      * Joins in two steps: first asks the cluster to admit this node, then fetches the topology from one of its nodes.
      */
-    private void join(StoredIdentity me, JoinClient order) {
-        if (!order.peers().isEmpty()) {
-            replace(me, order.peers());
+    private void join(StoredIdentity stored, JoinClient client) {
+        if (!client.peers().isEmpty()) {
+            replace(stored, client.peers());
             return;
         }
         thread.when(
-                order.ask(terms.self().entry(me.nodeId()), terms.settings()),
-                (response, failure) -> attempt(() -> {
+                client.requestAdmission(config.self().entry(stored.nodeId()), config.settings()),
+                (response, failure) -> runStep(() -> {
                     if (closed) {
                         return;
                     }
@@ -211,16 +214,16 @@ public final class BootstrapProtocol implements AutoCloseable {
                         log.atInfo()
                                 .addKeyValue("cluster", response.getClusterId())
                                 .log("The cluster admitted this node");
-                        order.admitted(response);
-                        round();
+                        client.onAdmitted(response);
+                        runRound();
                         return;
                     }
-                    Throwable why = failure == null ? new IllegalStateException("no reply") : failure;
-                    JoinClient.refusal(why)
+                    Throwable cause = failure == null ? new IllegalStateException("no reply") : failure;
+                    JoinClient.permanentFailure(cause)
                             .ifPresentOrElse(
-                                    refusal -> inForce.completeExceptionally(new JoinRefusedException(refusal)),
-                                    () -> later(List.of("the request to join the cluster at " + order.address()
-                                            + " failed and will be retried: " + RpcFailureText.text(why))));
+                                    refusal -> committed.completeExceptionally(new JoinRefusedException(refusal)),
+                                    () -> retryLater(List.of("the request to join the cluster at " + client.address()
+                                            + " failed and will be retried: " + RpcFailureText.text(cause))));
                 }));
     }
 
@@ -228,8 +231,8 @@ public final class BootstrapProtocol implements AutoCloseable {
      * Warns if {@code cluster.peers} differs from the topology. This is not an error: the list is needed again only
      * after a disk loss, and a node that joined with a token may have no list.
      */
-    private void noteOtherList(ClusterPlan plan) {
-        String difference = terms.peers()
+    private void warnIfPeerListDiffers(ClusterPlan plan) {
+        String difference = config.peers()
                 .difference(plan.nodes().stream().map(NodeEntry::peerAddr).toList());
         if (!difference.isEmpty()) {
             log.atWarn()
@@ -239,92 +242,92 @@ public final class BootstrapProtocol implements AutoCloseable {
         }
     }
 
-    private void act(StoredIdentity asked, Map<String, Answer<HelloReply>> heard) {
-        StoredIdentity me = identity.stored();
-        if (closed || inForce.isDone()) {
+    private void act(StoredIdentity storedBefore, Map<String, CallResult<HelloReply>> results) {
+        StoredIdentity stored = identity.stored();
+        if (closed || committed.isDone()) {
             return;
         }
-        if (me.stage() != asked.stage()) {
-            round();
+        if (stored.stage() != storedBefore.stage()) {
+            runRound();
             return;
         }
-        Verdict verdict = rules.judge(me, heard);
-        switch (verdict.action()) {
-            case WAIT -> later(verdict.reasons());
-            case DRAW -> draw(me, heard);
-            case OFFER -> offer(verdict);
-            case REPLACE -> replace(me, verdict.addresses());
+        Decision decision = policy.decide(stored, results);
+        switch (decision.action()) {
+            case WAIT -> retryLater(decision.reasons());
+            case CREATE_TOPOLOGY -> createTopology(stored, results);
+            case PROPOSE -> propose(decision);
+            case REPLACE -> replace(stored, decision.addresses());
             case START -> {
-                identity.inForce();
+                identity.markCommitted();
                 log.atInfo()
                         .addKeyValue("cluster", identity.requirePlan().clusterId())
                         .log("The initial topology is committed");
-                round();
+                runRound();
             }
         }
     }
 
-    private void draw(StoredIdentity me, Map<String, Answer<HelloReply>> heard) {
-        List<NodeEntry> nodes = new ArrayList<>(List.of(terms.self().entry(me.nodeId())));
+    private void createTopology(StoredIdentity stored, Map<String, CallResult<HelloReply>> results) {
+        List<NodeEntry> nodes = new ArrayList<>(List.of(config.self().entry(stored.nodeId())));
         int level = FeatureLevel.HIGHEST;
-        for (Answer<HelloReply> answer : heard.values()) {
-            HelloReply reply = answer.reply();
+        for (CallResult<HelloReply> result : results.values()) {
+            HelloReply reply = result.reply();
             if (reply != null) {
                 nodes.add(TopologyMapper.fromWire(reply.getNode()));
                 level = Math.min(level, reply.getSupportedFeatureLevel());
             }
         }
-        String configured = terms.settings().clusterId();
+        String configured = config.settings().clusterId();
         String clusterId = configured == null ? UUID.randomUUID().toString() : configured;
-        identity.accept(InitialTopology.draw(terms, nodes, clusterId).withFeatureLevel(level));
+        identity.accept(InitialTopology.create(config, nodes, clusterId).withFeatureLevel(level));
         log.atInfo()
                 .addKeyValue("cluster", clusterId)
                 .addKeyValue("nodes", nodes.size())
                 .log("Created the initial topology of a new cluster");
-        round();
+        runRound();
     }
 
-    private void offer(Verdict verdict) {
+    private void propose(Decision decision) {
         FoundRequest request = FoundRequest.newBuilder()
                 .setPlan(TopologyMapper.toWire(identity.requirePlan()))
-                .addAllPeers(terms.peers().all())
+                .addAllPeers(config.peers().all())
                 .build();
-        gather(verdict.addresses(), address -> wire.found(address, request), heard -> {
-            List<String> open = new ArrayList<>();
-            heard.forEach((address, answer) -> {
-                FoundReply reply = answer.reply();
+        callAll(decision.addresses(), address -> transport.propose(address, request), results -> {
+            List<String> failures = new ArrayList<>();
+            results.forEach((address, result) -> {
+                FoundReply reply = result.reply();
                 if (reply == null) {
-                    open.add("no reply from peer " + address + ": " + answer.failure());
+                    failures.add("no reply from peer " + address + ": " + result.failure());
                 } else if (!reply.getAccepted()) {
-                    open.add("peer " + address + " refuses the initial topology: " + reply.getRefusal());
+                    failures.add("peer " + address + " refuses the initial topology: " + reply.getRefusal());
                 }
             });
-            if (open.isEmpty()) {
-                round();
+            if (failures.isEmpty()) {
+                runRound();
             } else {
-                later(open);
+                retryLater(failures);
             }
         });
     }
 
-    private void replace(StoredIdentity me, List<String> cluster) {
+    private void replace(StoredIdentity stored, List<String> cluster) {
         String address = cluster.get(replaceAttempts++ % cluster.size());
         ReplaceRequest request = ReplaceRequest.newBuilder()
-                .setNode(TopologyMapper.toWire(terms.self().entry(me.nodeId())))
+                .setNode(TopologyMapper.toWire(config.self().entry(stored.nodeId())))
                 .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
-                .addAllPeers(terms.peers().all())
+                .addAllPeers(config.peers().all())
                 .build();
-        gather(List.of(address), to -> wire.replace(to, request), heard -> {
-            Answer<ReplaceReply> answer = heard.get(address);
-            ReplaceReply reply = answer == null ? null : answer.reply();
-            String refusal = reply == null ? "(no reply)" : adoptTopology(me, reply);
+        callAll(List.of(address), to -> transport.replace(to, request), results -> {
+            CallResult<ReplaceReply> result = results.get(address);
+            ReplaceReply reply = result == null ? null : result.reply();
+            String refusal = reply == null ? "(no reply)" : adoptTopology(stored, reply);
             if (refusal.isEmpty()) {
-                round();
+                runRound();
             } else {
-                String what = joining == null
+                String prefix = joinClient == null
                         ? "waiting to replace the node that had this address before the disk was lost; peer "
                         : "waiting for the topology of the cluster that admitted this node; peer ";
-                later(List.of(what + address + " replies: " + refusal));
+                retryLater(List.of(prefix + address + " replies: " + refusal));
             }
         });
     }
@@ -335,7 +338,7 @@ public final class BootstrapProtocol implements AutoCloseable {
      *
      * @return the reason why the reply has no usable topology; empty on success
      */
-    private String adoptTopology(StoredIdentity me, ReplaceReply reply) {
+    private String adoptTopology(StoredIdentity stored, ReplaceReply reply) {
         if (!reply.getAccepted()) {
             return reply.getRefusal().isEmpty() ? "(refused without a reason)" : reply.getRefusal();
         }
@@ -345,58 +348,58 @@ public final class BootstrapProtocol implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             return "a malformed topology: " + e.getMessage();
         }
-        List<String> differences = terms.differences(ImmutableSettings.of(plan));
+        List<String> differences = config.differences(ImmutableSettings.of(plan));
         if (!differences.isEmpty()) {
             return String.join("; ", differences);
         }
-        if (!plan.nodes().contains(terms.self().entry(me.nodeId()))) {
+        if (!plan.nodes().contains(config.self().entry(stored.nodeId()))) {
             return "its topology does not contain this node yet";
         }
         if (identity.stage() == BootstrapStage.BLANK) {
-            identity.replace(plan);
+            identity.joinRunningCluster(plan);
             log.atInfo()
                     .addKeyValue("cluster", plan.clusterId())
-                    .log(joining == null ? "Replacing the previous node at this address" : "Joining the cluster");
+                    .log(joinClient == null ? "Replacing the previous node at this address" : "Joining the cluster");
         }
         return "";
     }
 
-    private void later(List<String> why) {
-        idleRounds = why.equals(reasons) ? idleRounds + 1 : 0;
-        if (idleRounds == 0) {
-            log.atInfo().addKeyValue("reasons", why).log("This node is not in a cluster yet");
+    private void retryLater(List<String> newReasons) {
+        unchangedRounds = newReasons.equals(reasons) ? unchangedRounds + 1 : 0;
+        if (unchangedRounds == 0) {
+            log.atInfo().addKeyValue("reasons", newReasons).log("This node is not in a cluster yet");
         }
-        reasons = List.copyOf(why);
-        thread.after(interval.toMillis() * Math.min(SLOWEST, 1 + idleRounds / 10), this::retry);
+        reasons = List.copyOf(newReasons);
+        thread.after(interval.toMillis() * Math.min(MAX_BACKOFF_FACTOR, 1 + unchangedRounds / 10), this::startRound);
     }
 
     /**
      * Calls all addresses in parallel, and continues on the protocol's thread when every call has returned or failed.
      */
-    private <T> void gather(
+    private <T> void callAll(
             List<String> addresses,
             Function<String, CompletableFuture<T>> call,
-            Consumer<Map<String, Answer<T>>> next) {
-        Map<String, Answer<T>> answers = new TreeMap<>();
+            Consumer<Map<String, CallResult<T>>> next) {
+        Map<String, CallResult<T>> responder = new TreeMap<>();
         for (String address : addresses) {
             thread.when(call.apply(address), (reply, failure) -> {
-                answers.put(address, new Answer<>(reply, failure == null ? "" : RpcFailureText.text(failure)));
-                if (answers.size() == addresses.size()) {
-                    attempt(() -> next.accept(answers));
+                responder.put(address, new CallResult<>(reply, failure == null ? "" : RpcFailureText.text(failure)));
+                if (responder.size() == addresses.size()) {
+                    runStep(() -> next.accept(responder));
                 }
             });
         }
         if (addresses.isEmpty()) {
-            next.accept(answers);
+            next.accept(responder);
         }
     }
 
     /** Runs one step of the protocol. An exception is a local failure, not a peer's, so it ends the protocol. */
-    private void attempt(Runnable step) {
+    private void runStep(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException e) {
-            inForce.completeExceptionally(e);
+            committed.completeExceptionally(e);
         }
     }
 }

@@ -25,42 +25,42 @@ import org.slf4j.LoggerFactory;
  */
 public final class BootstrapResponder {
     private static final Logger log = LoggerFactory.getLogger(BootstrapResponder.class);
-    private static final long COMPLAINT_LIFE_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final int COMPLAINTS_MAX = 64;
+    private static final long PROBLEM_TTL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int MAX_PROBLEMS = 64;
 
     private final NodeIdentity identity;
-    private final BootstrapConfig terms;
-    private final BootstrapPolicy rules;
+    private final BootstrapConfig config;
+    private final BootstrapPolicy policy;
     private final EventThread thread;
-    private final Map<String, Complaint> complaints = new ConcurrentHashMap<>();
+    private final Map<String, RequestProblem> problems = new ConcurrentHashMap<>();
 
-    BootstrapResponder(NodeIdentity identity, BootstrapConfig terms, BootstrapPolicy rules, EventThread thread) {
+    BootstrapResponder(NodeIdentity identity, BootstrapConfig config, BootstrapPolicy policy, EventThread thread) {
         this.identity = identity;
-        this.terms = terms;
-        this.rules = rules;
+        this.config = config;
+        this.policy = policy;
         this.thread = thread;
     }
 
     public HelloReply hello(HelloRequest request) {
-        StoredIdentity me = identity.stored();
-        if (!me.stage().inForce()) {
-            noteList(request);
+        StoredIdentity stored = identity.stored();
+        if (!stored.stage().isCommitted()) {
+            checkPeerList(request);
         }
-        ClusterPlan plan = me.plan();
+        ClusterPlan plan = stored.plan();
         return HelloReply.newBuilder()
-                .setNode(TopologyMapper.toWire(terms.self().entry(me.nodeId())))
+                .setNode(TopologyMapper.toWire(config.self().entry(stored.nodeId())))
                 .setClusterId(plan == null ? "" : plan.clusterId())
-                .addAllPeers(terms.peers().all())
-                .setBlank(me.stage() == BootstrapStage.BLANK)
-                .setInForce(me.stage().inForce())
-                .setSettings(terms.wire())
+                .addAllPeers(config.peers().all())
+                .setBlank(stored.stage() == BootstrapStage.BLANK)
+                .setInForce(stored.stage().isCommitted())
+                .setSettings(config.toMessage())
                 .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                 .setFeatureLevel(plan == null ? FeatureLevel.BASE : plan.featureLevel())
                 .build();
     }
 
     /** Handles a proposed topology. If this node accepts it, the future completes after the topology is on disk. */
-    public CompletableFuture<FoundReply> found(FoundRequest request) {
+    public CompletableFuture<FoundReply> handleProposal(FoundRequest request) {
         CompletableFuture<FoundReply> reply = new CompletableFuture<>();
         boolean running = thread.run(() -> {
             try {
@@ -76,25 +76,25 @@ public final class BootstrapResponder {
     }
 
     private FoundReply accept(FoundRequest request) {
-        ClusterPlan offered;
+        ClusterPlan proposed;
         try {
-            offered = TopologyMapper.fromWire(request.getPlan());
+            proposed = TopologyMapper.fromWire(request.getPlan());
         } catch (IllegalArgumentException e) {
             return refused("the topology is malformed: " + e.getMessage());
         }
-        if (offered.nodes().isEmpty()) {
+        if (proposed.nodes().isEmpty()) {
             return refused("the topology has no nodes");
         }
-        String refusal = rules.refusal(identity.stored(), offered, request.getPeersList());
+        String refusal = policy.reasonToRefuse(identity.stored(), proposed, request.getPeersList());
         if (refusal != null) {
-            complain(
-                    InitialTopology.founder(offered).peerAddr(),
-                    "this node refuses the initial topology of cluster " + offered.clusterId() + ": " + refusal);
+            recordProblem(
+                    InitialTopology.proposer(proposed).peerAddr(),
+                    "this node refuses the initial topology of cluster " + proposed.clusterId() + ": " + refusal);
             return refused(refusal);
         }
         if (identity.stage() == BootstrapStage.BLANK) {
-            identity.accept(offered);
-            log.atInfo().addKeyValue("cluster", offered.clusterId()).log("Accepted the initial topology");
+            identity.accept(proposed);
+            log.atInfo().addKeyValue("cluster", proposed.clusterId()).log("Accepted the initial topology");
         }
         return FoundReply.newBuilder().setAccepted(true).build();
     }
@@ -107,31 +107,31 @@ public final class BootstrapResponder {
      * Records a mismatch of peer lists. The sender may be missing from this node's list, so its Hello may be the only
      * sign of it.
      */
-    private void noteList(HelloRequest request) {
+    private void checkPeerList(HelloRequest request) {
         String address = request.getFrom().getPeerAddr();
-        if (!terms.peers().all().equals(request.getPeersList())) {
-            complain(
+        if (!config.peers().all().equals(request.getPeersList())) {
+            recordProblem(
                     address,
                     "peer " + address + " was started with another peer list, "
-                            + terms.peers().difference(request.getPeersList()) + ": give all nodes the same list");
+                            + config.peers().difference(request.getPeersList()) + ": give all nodes the same list");
         }
     }
 
-    private void complain(String address, String text) {
-        if (complaints.size() < COMPLAINTS_MAX) {
-            complaints.put(address, new Complaint(text, System.nanoTime()));
+    private void recordProblem(String address, String text) {
+        if (problems.size() < MAX_PROBLEMS) {
+            problems.put(address, new RequestProblem(text, System.nanoTime()));
         }
     }
 
     /** Returns the problems found in peers' requests during the last ten seconds. */
-    List<String> complaints() {
+    List<String> recentProblems() {
         long now = System.nanoTime();
-        return complaints.values().stream()
-                .filter(complaint -> now - complaint.atNanos() < COMPLAINT_LIFE_NANOS)
-                .map(Complaint::text)
+        return problems.values().stream()
+                .filter(problem -> now - problem.atNanos() < PROBLEM_TTL_NANOS)
+                .map(RequestProblem::text)
                 .sorted()
                 .toList();
     }
 
-    private record Complaint(String text, long atNanos) {}
+    private record RequestProblem(String text, long atNanos) {}
 }

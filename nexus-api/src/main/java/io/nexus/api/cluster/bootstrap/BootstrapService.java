@@ -26,13 +26,13 @@ import java.util.function.Supplier;
  * port must be serving {@link #service} when {@link #start} is called.
  */
 public final class BootstrapService implements AutoCloseable {
-    private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-    private final GrpcBootstrapTransport wire;
-    private final BootstrapProtocol founding;
+    private final GrpcBootstrapTransport transport;
+    private final BootstrapProtocol protocol;
     private final ClusterPeerEndpoint endpoint;
     private final DiskMarks marks;
-    private final RolledBackPeers oldDisks;
+    private final RolledBackPeers rolledBackPeers;
     private final AnnouncedAddresses announced = new AnnouncedAddresses();
     private final AddressClient addressClient;
     private final AddressEndpoint addressEndpoint;
@@ -41,34 +41,36 @@ public final class BootstrapService implements AutoCloseable {
     /**
      * @param marks the marks of this node's disk
      */
-    public BootstrapService(NodeIdentity identity, BootstrapConfig terms, ClusterThreads threads, DiskMarks marks) {
-        this(identity, terms, threads, marks, INTERVAL);
+    public BootstrapService(NodeIdentity identity, BootstrapConfig config, ClusterThreads threads, DiskMarks marks) {
+        this(identity, config, threads, marks, RETRY_INTERVAL);
     }
 
     /**
      * Makes a blank node join the cluster named in the file, if the file exists, instead of bootstrapping one. Call
      * before {@link #start}.
      *
-     * @param members the replication factor in this node's configuration
+     * @param replicationFactor the replication factor in this node's configuration
      * @param file holds the join instruction, and is deleted once the node has joined
      */
-    public void order(int members, JoinInstructionFile file) {
-        file.read().ifPresent(order -> founding.order(new JoinClient(order, members, wire::join, file::delete)));
+    public void joinIfInstructed(int replicationFactor, JoinInstructionFile file) {
+        file.read()
+                .ifPresent(instruction -> protocol.joinWith(
+                        new JoinClient(instruction, replicationFactor, transport::join, file::delete)));
     }
 
     public BootstrapService(
-            NodeIdentity identity, BootstrapConfig terms, ClusterThreads threads, DiskMarks marks, Duration interval) {
+            NodeIdentity identity, BootstrapConfig config, ClusterThreads threads, DiskMarks marks, Duration interval) {
         this.marks = marks;
-        this.oldDisks = new RolledBackPeers();
-        this.wire = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId()));
-        this.founding = new BootstrapProtocol(identity, terms, wire, threads.disk(), interval);
-        this.endpoint = new ClusterPeerEndpoint(founding.answers(), marks);
-        this.addressClient = new AddressClient(identity, terms.self().entry(identity.nodeId()), marks);
+        this.rolledBackPeers = new RolledBackPeers();
+        this.transport = new GrpcBootstrapTransport(new PeerDialer("", identity.nodeId()));
+        this.protocol = new BootstrapProtocol(identity, config, transport, threads.disk(), interval);
+        this.endpoint = new ClusterPeerEndpoint(protocol.responder(), marks);
+        this.addressClient = new AddressClient(identity, config.self().entry(identity.nodeId()), marks);
         this.addressEndpoint = new AddressEndpoint(identity, marks, announced, addressClient);
         this.addressGate = new AddressChangeGate(
                 addressClient,
                 announced,
-                terms.peers(),
+                config.peers(),
                 new DataDirectory(marks.directory()).addressConfirmation(),
                 threads.disk(),
                 interval);
@@ -79,16 +81,16 @@ public final class BootstrapService implements AutoCloseable {
      *
      * @param termsOnDisk reads the persisted term of each local Raft group, by segment; may block
      */
-    public void guard(Supplier<Map<Integer, Long>> termsOnDisk) {
-        founding.guard(new DiskRollbackCheck(marks, oldDisks, termsOnDisk));
+    public void checkForRollback(Supplier<Map<Integer, Long>> termsOnDisk) {
+        protocol.checkForRollback(new DiskRollbackCheck(marks, rolledBackPeers, termsOnDisk));
     }
 
     /**
      * Completes, on any thread, if a peer that was unreachable at startup shows that this node's disk was rolled back,
      * or if a majority of some Raft group has rolled-back disks. The process must then stop immediately.
      */
-    public CompletableFuture<DataDirectoryException> outdated() {
-        return endpoint.outdated();
+    public CompletableFuture<DataDirectoryException> mustStop() {
+        return endpoint.mustStop();
     }
 
     public BindableService service() {
@@ -104,9 +106,9 @@ public final class BootstrapService implements AutoCloseable {
     public void start() {
         var unused = addressGate.start().whenComplete((passed, failure) -> {
             if (failure == null) {
-                founding.start();
+                protocol.start();
             } else {
-                founding.inForce().completeExceptionally(failure);
+                protocol.committed().completeExceptionally(failure);
             }
         });
     }
@@ -115,14 +117,14 @@ public final class BootstrapService implements AutoCloseable {
      * Completes with the topology once it is committed. It completes on the disk thread, which dependent actions must
      * not block. If it fails, for example because of a disk error, the node must stop.
      */
-    public CompletableFuture<ClusterPlan> inForce() {
-        return founding.inForce();
+    public CompletableFuture<ClusterPlan> committed() {
+        return protocol.committed();
     }
 
     /** Returns the reasons why this node is not in a cluster yet, for the operator; empty once it is. */
     public List<String> reasons() {
         List<String> waiting = addressGate.reasons();
-        return waiting.isEmpty() ? founding.reasons() : waiting;
+        return waiting.isEmpty() ? protocol.reasons() : waiting;
     }
 
     public AnnouncedAddresses announced() {
@@ -137,27 +139,27 @@ public final class BootstrapService implements AutoCloseable {
         return marks;
     }
 
-    public RolledBackPeers oldDisks() {
-        return oldDisks;
+    public RolledBackPeers rolledBackPeers() {
+        return rolledBackPeers;
     }
 
-    /** Demands that this node, which is already running, stop: completes {@link #outdated}. */
-    public void refuse(DataDirectoryException why) {
-        endpoint.outdated().complete(why);
+    /** Demands that this node, which is already running, stop: completes {@link #mustStop}. */
+    public void demandStop(DataDirectoryException cause) {
+        endpoint.mustStop().complete(cause);
     }
 
-    public BootstrapTransport wire() {
-        return wire;
+    public BootstrapTransport transport() {
+        return transport;
     }
 
-    public void serve(ClusterPeerEndpoint.Running parts) {
-        endpoint.serve(parts);
+    public void serve(ClusterPeerEndpoint.Handlers handlers) {
+        endpoint.serve(handlers);
     }
 
     @Override
     public void close() {
         addressGate.close();
-        founding.close();
-        wire.close();
+        protocol.close();
+        transport.close();
     }
 }

@@ -18,7 +18,7 @@ public interface BootstrapTransport {
     CompletableFuture<HelloReply> hello(String address, HelloRequest request);
 
     /** Proposes an initial topology to a node. */
-    CompletableFuture<FoundReply> found(String address, FoundRequest request);
+    CompletableFuture<FoundReply> propose(String address, FoundRequest request);
 
     /** Fetches the topology if it contains the caller; otherwise asks to replace the node at the caller's address. */
     CompletableFuture<ReplaceReply> replace(String address, ReplaceRequest request);

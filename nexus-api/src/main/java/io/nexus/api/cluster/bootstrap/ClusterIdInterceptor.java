@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * their callers may not belong to a cluster yet.
  */
 final class ClusterIdInterceptor implements ServerInterceptor {
-    private static final Set<String> OPEN = Set.of(
+    private static final Set<String> BOOTSTRAP_METHODS = Set.of(
             ClusterPeerServiceGrpc.getHelloMethod().getFullMethodName(),
             ClusterPeerServiceGrpc.getFoundMethod().getFullMethodName(),
             ClusterPeerServiceGrpc.getReplaceMethod().getFullMethodName());
@@ -31,7 +31,7 @@ final class ClusterIdInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Status refusal = OPEN.contains(call.getMethodDescriptor().getFullMethodName())
+        Status refusal = BOOTSTRAP_METHODS.contains(call.getMethodDescriptor().getFullMethodName())
                 ? null
                 : refusal(headers.get(PeerDialer.CLUSTER));
         if (refusal == null) {
@@ -41,12 +41,12 @@ final class ClusterIdInterceptor implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
     }
 
-    private @Nullable Status refusal(@Nullable String theirs) {
+    private @Nullable Status refusal(@Nullable String callerClusterId) {
         ClusterPlan plan = identity.plan();
         if (plan == null) {
             return Status.UNAVAILABLE.withDescription("this node has not joined a cluster yet");
         }
-        return plan.clusterId().equals(theirs)
+        return plan.clusterId().equals(callerClusterId)
                 ? null
                 : Status.PERMISSION_DENIED.withDescription("this node belongs to cluster " + plan.clusterId());
     }

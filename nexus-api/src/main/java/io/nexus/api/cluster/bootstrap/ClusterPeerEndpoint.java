@@ -36,22 +36,25 @@ import org.jspecify.annotations.Nullable;
  * without it, this node must stop.
  */
 public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPeerServiceImplBase {
-    private final BootstrapResponder founding;
+    private final BootstrapResponder responder;
     private final DiskMarks marks;
-    private final CompletableFuture<DataDirectoryException> outdated = new CompletableFuture<>();
-    private volatile @Nullable Running running;
+    private final CompletableFuture<DataDirectoryException> mustStop = new CompletableFuture<>();
+    private volatile @Nullable Handlers handlers;
 
-    ClusterPeerEndpoint(BootstrapResponder founding, DiskMarks marks) {
-        this.founding = founding;
+    ClusterPeerEndpoint(BootstrapResponder responder, DiskMarks marks) {
+        this.responder = responder;
         this.marks = marks;
     }
 
     /** The handlers that exist only once this node runs in a cluster. */
-    public record Running(
-            HeartbeatResponder heartbeats, NodeReplacementHandler handover, FailureDetector watch, Peers peers) {
+    public record Handlers(
+            HeartbeatResponder heartbeats,
+            NodeReplacementHandler replacements,
+            FailureDetector failureDetector,
+            Peers peers) {
         /** Adds the addresses at which this node dials the sender, for the sender's {@link AddressAnnouncer}. */
-        HeartbeatReply.Builder answer(HeartbeatRequest request) {
-            HeartbeatReply.Builder reply = heartbeats.answer(request).toBuilder();
+        HeartbeatReply.Builder respondToHeartbeat(HeartbeatRequest request) {
+            HeartbeatReply.Builder reply = heartbeats.respond(request).toBuilder();
             if (!request.getProofOnly()) {
                 peers.others().stream()
                         .filter(peer -> peer.nodeId().equals(request.getFrom()))
@@ -63,92 +66,95 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
         /**
          * Adds the terms that the caller reported in earlier heartbeats, for the caller's {@link DiskRollbackCheck}.
          */
-        HelloReply remember(String asker, HelloReply reply) {
-            HelloReply.Builder more = reply.toBuilder();
-            watch.termsTold(asker)
-                    .forEach((segment, term) -> more.addHeard(
+        HelloReply withReportedTerms(String caller, HelloReply reply) {
+            HelloReply.Builder builder = reply.toBuilder();
+            failureDetector
+                    .persistedTerms(caller)
+                    .forEach((segment, term) -> builder.addHeard(
                             HeardTerm.newBuilder().setSegment(segment).setTerm(term)));
-            return more.build();
+            return builder.build();
         }
     }
 
-    void serve(Running parts) {
-        running = parts;
+    void serve(Handlers current) {
+        handlers = current;
     }
 
     /** Completes when this node must stop, for example because a peer knows a mark that this node's disk lacks. */
-    CompletableFuture<DataDirectoryException> outdated() {
-        return outdated;
+    CompletableFuture<DataDirectoryException> mustStop() {
+        return mustStop;
     }
 
     /**
      * Fails the call and demands a stop. A node with a rolled-back disk must not reply, because its marks would
      * overwrite the peer's evidence of the newer disk.
      */
-    private void stop(String asker, DiskMark lost, StreamObserver<?> observer) {
+    private void failAndStop(String caller, DiskMark missingMark, StreamObserver<?> observer) {
         observer.onError(Status.FAILED_PRECONDITION
                 .withDescription("this node runs on an old copy of its disk")
                 .asRuntimeException());
-        outdated.complete(DiskRollbackCheck.refused(marks, lost, asker));
+        mustStop.complete(DiskRollbackCheck.rollbackException(marks, missingMark, caller));
     }
 
     /** Returns a mark that this node sent earlier and that its disk now lacks. */
-    private Optional<DiskMark> lost(Collection<DiskMark> told) {
-        return told.stream().filter(marks::forgot).findFirst();
+    private Optional<DiskMark> findMissingMark(Collection<DiskMark> knownMarks) {
+        return knownMarks.stream().filter(marks::lacks).findFirst();
     }
 
     @Override
     public void hello(HelloRequest request, StreamObserver<HelloReply> observer) {
-        String asker = request.getFrom().getNodeId();
-        Running parts = running;
-        Optional<DiskMark> lost = lost(request.getToldList());
-        if (lost.isPresent() && !request.getAsks()) {
-            stop(request.getFrom().getName(), lost.get(), observer);
+        String caller = request.getFrom().getNodeId();
+        Handlers current = handlers;
+        Optional<DiskMark> missingMark = findMissingMark(request.getToldList());
+        if (missingMark.isPresent() && !request.getAsks()) {
+            failAndStop(request.getFrom().getName(), missingMark.get(), observer);
             return;
         }
-        HelloReply reply = founding.hello(request).toBuilder()
-                .setTold(marks.toldBy(asker))
-                .setForgot(lost.isPresent())
+        HelloReply reply = responder.hello(request).toBuilder()
+                .setTold(marks.peerMark(caller))
+                .setForgot(missingMark.isPresent())
                 .build();
-        observer.onNext(parts == null ? reply : parts.remember(asker, reply));
+        observer.onNext(current == null ? reply : current.withReportedTerms(caller, reply));
         observer.onCompleted();
     }
 
     @Override
     public void found(FoundRequest request, StreamObserver<FoundReply> observer) {
-        answer(founding.found(request), observer);
+        answer(responder.handleProposal(request), observer);
     }
 
     @Override
     public void replace(ReplaceRequest request, StreamObserver<ReplaceReply> observer) {
-        Running parts = running;
-        if (parts == null) {
+        Handlers current = handlers;
+        if (current == null) {
             observer.onNext(ReplaceReply.newBuilder()
                     .setRefusal("this node is starting")
                     .build());
             observer.onCompleted();
         } else {
-            answer(parts.handover.replace(request), observer);
+            answer(current.replacements.replace(request), observer);
         }
     }
 
     @Override
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> observer) {
-        Running parts = running;
-        String refusal = parts == null ? "this node is starting" : parts.heartbeats.refusal(request);
-        if (parts == null || refusal != null) {
+        Handlers current = handlers;
+        String refusal = current == null ? "this node is starting" : current.heartbeats.refusal(request);
+        if (current == null || refusal != null) {
             observer.onError(Status.FAILED_PRECONDITION.withDescription(refusal).asRuntimeException());
             return;
         }
-        Optional<DiskMark> lost = lost(List.of(request.getTold()));
-        if (lost.isPresent() && !request.getAsks()) {
-            stop(request.getFrom(), lost.get(), observer);
+        Optional<DiskMark> missingMark = findMissingMark(List.of(request.getTold()));
+        if (missingMark.isPresent() && !request.getAsks()) {
+            failAndStop(request.getFrom(), missingMark.get(), observer);
             return;
         }
         observer.onNext(
-                lost.isPresent()
+                missingMark.isPresent()
                         ? HeartbeatReply.newBuilder().setForgot(true).build()
-                        : parts.answer(request).setMark(marks.last()).build());
+                        : current.respondToHeartbeat(request)
+                                .setMark(marks.last())
+                                .build());
         observer.onCompleted();
     }
 

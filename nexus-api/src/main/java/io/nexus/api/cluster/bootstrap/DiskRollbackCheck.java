@@ -1,6 +1,6 @@
 package io.nexus.api.cluster.bootstrap;
 
-import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Answer;
+import io.nexus.api.cluster.bootstrap.BootstrapPolicy.CallResult;
 import io.nexus.api.cluster.heartbeat.RolledBackPeers;
 import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.cluster.identity.DiskMarks;
@@ -25,61 +25,64 @@ import java.util.stream.Stream;
  * received from this node. The other is the terms that this node reported to them. Raft persists a term before acting
  * on it, so a lower term on disk reveals a rollback even if only the Raft files were restored.
  *
- * @param onDisk reads the persisted term of each local Raft group, by segment; may block
+ * @param persistedTerms reads the persisted term of each local Raft group, by segment; may block
  */
-record DiskRollbackCheck(DiskMarks marks, RolledBackPeers old, Supplier<Map<Integer, Long>> onDisk) {
+record DiskRollbackCheck(
+        DiskMarks marks, RolledBackPeers rolledBackPeers, Supplier<Map<Integer, Long>> persistedTerms) {
 
     /**
      * Adds the marks that this node has from its peers, so that each peer reports whether its own disk was rolled back.
      */
-    HelloRequest ask(HelloRequest hello) {
-        return hello.toBuilder().addAllTold(marks.toldByAll()).setAsks(true).build();
+    HelloRequest withMarkQuery(HelloRequest hello) {
+        return hello.toBuilder().addAllTold(marks.peerMarks()).setAsks(true).build();
     }
 
-    /** Like {@link #ask}, but a receiver with a rolled-back disk must stop. */
-    HelloRequest accuse(HelloRequest hello) {
-        return ask(hello).toBuilder().setAsks(false).build();
+    /** Like {@link #withMarkQuery}, but a receiver with a rolled-back disk must stop. */
+    HelloRequest withStopDemand(HelloRequest hello) {
+        return withMarkQuery(hello).toBuilder().setAsks(false).build();
     }
 
     /**
      * Returns the reason why this node must not start: its own disk was rolled back, or a Raft group's majority was.
      */
-    Optional<DataDirectoryException> judge(Map<String, Answer<HelloReply>> heard, ClusterPlan plan) {
-        List<HelloReply> replies = heard.values().stream()
-                .flatMap(answer -> Stream.ofNullable(answer.reply()))
+    Optional<DataDirectoryException> evaluate(Map<String, CallResult<HelloReply>> results, ClusterPlan plan) {
+        List<HelloReply> replies = results.values().stream()
+                .flatMap(result -> Stream.ofNullable(result.reply()))
                 .toList();
-        replies.forEach(reply -> old.answered(reply.getNode().getNodeId(), reply.getForgot()));
-        return judge(replies).or(() -> old.outnumber(plan));
+        replies.forEach(reply -> rolledBackPeers.record(reply.getNode().getNodeId(), reply.getForgot()));
+        return evaluate(replies).or(() -> rolledBackPeers.checkMajority(plan));
     }
 
     /** Returns the addresses of the peers that reported a rolled-back disk. */
-    List<String> forgetful(Map<String, Answer<HelloReply>> heard) {
-        return heard.entrySet().stream()
-                .filter(answer -> Stream.ofNullable(answer.getValue().reply()).anyMatch(HelloReply::getForgot))
+    List<String> rolledBackAddresses(Map<String, CallResult<HelloReply>> results) {
+        return results.entrySet().stream()
+                .filter(result -> Stream.ofNullable(result.getValue().reply()).anyMatch(HelloReply::getForgot))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /** Returns the evidence that this node's disk was rolled back; empty if no reply contains any. */
-    Optional<DataDirectoryException> judge(Collection<HelloReply> replies) {
+    Optional<DataDirectoryException> evaluate(Collection<HelloReply> replies) {
         for (HelloReply reply : replies) {
-            if (marks.forgot(reply.getTold())) {
-                return Optional.of(
-                        refused(marks, reply.getTold(), reply.getNode().getName()));
+            if (marks.lacks(reply.getTold())) {
+                return Optional.of(rollbackException(
+                        marks, reply.getTold(), reply.getNode().getName()));
             }
         }
-        return judgeTerms(replies);
+        return evaluateTerms(replies);
     }
 
-    private Optional<DataDirectoryException> judgeTerms(Collection<HelloReply> replies) {
-        Map<Integer, Long> terms = onDisk.get();
+    private Optional<DataDirectoryException> evaluateTerms(Collection<HelloReply> replies) {
+        Map<Integer, Long> terms = persistedTerms.get();
         for (HelloReply reply : replies) {
-            for (HeardTerm heard : reply.getHeardList()) {
-                Long here = terms.get(heard.getSegment());
-                if (here != null && here < heard.getTerm()) {
-                    return Optional.of(refused("this node reported term " + heard.getTerm() + " of segment "
-                            + heard.getSegment() + " to node " + reply.getNode().getName()
-                            + ", but its disk has only term " + here));
+            for (HeardTerm reported : reply.getHeardList()) {
+                Long persisted = terms.get(reported.getSegment());
+                if (persisted != null && persisted < reported.getTerm()) {
+                    return Optional.of(
+                            rollbackException("this node reported term " + reported.getTerm() + " of segment "
+                                    + reported.getSegment() + " to node "
+                                    + reply.getNode().getName()
+                                    + ", but its disk has only term " + persisted));
                 }
             }
         }
@@ -87,16 +90,17 @@ record DiskRollbackCheck(DiskMarks marks, RolledBackPeers old, Supplier<Map<Inte
     }
 
     /**
-     * @param by the peer that holds the mark which this disk lacks
+     * @param peer the peer that holds the mark which this disk lacks
      */
-    static DataDirectoryException refused(DiskMarks marks, DiskMark told, String by) {
+    static DataDirectoryException rollbackException(DiskMarks marks, DiskMark missingMark, String peer) {
         DiskMark last = marks.last();
-        return refused("node " + by + " received disk mark " + told.getCount() + " of run " + told.getRun()
+        return rollbackException("node " + peer + " received disk mark " + missingMark.getCount() + " of run "
+                + missingMark.getRun()
                 + " from this node, but the disk lacks that mark and ends with mark " + last.getCount() + " of run "
                 + last.getRun() + last.getRun());
     }
 
-    private static DataDirectoryException refused(String evidence) {
+    private static DataDirectoryException rollbackException(String evidence) {
         return new DataDirectoryException("The data directory was rolled back: " + evidence
                 + ". It was restored from an old copy and may lack Raft votes and acknowledged log entries."
                 + " If the other nodes are serving without this one, list them in cluster.peers and empty the"

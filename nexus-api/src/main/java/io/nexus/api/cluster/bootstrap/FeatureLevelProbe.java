@@ -61,7 +61,7 @@ public final class FeatureLevelProbe {
                 .exceptionally(failure -> unreachable(node, RpcFailureText.text(failure)));
     }
 
-    private static Report unreachable(NodeEntry node, String why) {
-        return new Report(node, FeatureLevel.BASE, FeatureLevel.BASE, why.isEmpty() ? "no answer" : why);
+    private static Report unreachable(NodeEntry node, String failure) {
+        return new Report(node, FeatureLevel.BASE, FeatureLevel.BASE, failure.isEmpty() ? "no answer" : failure);
     }
 }

@@ -23,10 +23,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Makes bootstrap calls over gRPC. It keeps one channel per called address until it is closed. */
 final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable {
-    private static final Duration HELLO = Duration.ofSeconds(1);
-    private static final Duration FOUND = Duration.ofSeconds(5);
-    private static final Duration JOIN = Duration.ofSeconds(10);
-    private static final Duration REPLACE = Duration.ofSeconds(10);
+    private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(10);
 
     private final PeerDialer dialer;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -37,23 +37,23 @@ final class GrpcBootstrapTransport implements BootstrapTransport, AutoCloseable 
 
     @Override
     public CompletableFuture<HelloReply> hello(String address, HelloRequest request) {
-        return UnaryCall.of(observer -> stub(address, HELLO).hello(request, observer));
+        return UnaryCall.of(observer -> stub(address, HELLO_TIMEOUT).hello(request, observer));
     }
 
     @Override
-    public CompletableFuture<FoundReply> found(String address, FoundRequest request) {
-        return UnaryCall.of(observer -> stub(address, FOUND).found(request, observer));
+    public CompletableFuture<FoundReply> propose(String address, FoundRequest request) {
+        return UnaryCall.of(observer -> stub(address, PROPOSE_TIMEOUT).found(request, observer));
     }
 
     @Override
     public CompletableFuture<ReplaceReply> replace(String address, ReplaceRequest request) {
-        return UnaryCall.of(observer -> stub(address, REPLACE).replace(request, observer));
+        return UnaryCall.of(observer -> stub(address, REPLACE_TIMEOUT).replace(request, observer));
     }
 
     /** Sends a join request to a node's public gRPC port. */
     CompletableFuture<JoinResponse> join(String grpcAddress, JoinRequest request) {
         return UnaryCall.of(observer -> ClusterServiceGrpc.newStub(channel(grpcAddress))
-                .withDeadlineAfter(JOIN.toMillis(), TimeUnit.MILLISECONDS)
+                .withDeadlineAfter(JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join(request, observer));
     }
 

@@ -16,30 +16,30 @@ public final class InitialTopology {
     /**
      * @param nodes all initial nodes, in any order
      */
-    public static ClusterPlan draw(BootstrapConfig terms, Collection<NodeEntry> nodes, String clusterId) {
-        ImmutableSettings settings = terms.settings();
-        List<NodeEntry> roster =
+    public static ClusterPlan create(BootstrapConfig config, Collection<NodeEntry> nodes, String clusterId) {
+        ImmutableSettings settings = config.settings();
+        List<NodeEntry> sortedNodes =
                 nodes.stream().sorted(Comparator.comparing(NodeEntry::peerAddr)).toList();
         HashRing ring = HashRing.of(
                 settings.hashSeed(),
                 settings.virtualNodes(),
-                roster.stream().map(NodeEntry::nodeId).toList());
+                sortedNodes.stream().map(NodeEntry::nodeId).toList());
         return new ClusterPlan(
                 1,
                 clusterId,
-                roster,
+                sortedNodes,
                 settings.segmentCount(),
                 settings.hashSeed(),
                 settings.formatVersion(),
                 settings.virtualNodes(),
-                RingPlanner.seats(ring, settings.segmentCount(), terms.members()));
+                RingPlanner.assign(ring, settings.segmentCount(), config.replicationFactor()));
     }
 
     /**
      * Returns the node with the lowest peer address, which creates the initial topology and is the only one to propose
      * it.
      */
-    static NodeEntry founder(ClusterPlan plan) {
+    static NodeEntry proposer(ClusterPlan plan) {
         return plan.nodes().stream()
                 .min(Comparator.comparing(NodeEntry::peerAddr))
                 .orElseThrow();

@@ -20,7 +20,7 @@ import java.util.function.BiFunction;
  * Confined to the disk thread.
  */
 final class JoinClient {
-    private static final Set<Status.Code> FINAL = Set.of(
+    private static final Set<Status.Code> PERMANENT_FAILURES = Set.of(
             Status.Code.INVALID_ARGUMENT,
             Status.Code.FAILED_PRECONDITION,
             Status.Code.PERMISSION_DENIED,
@@ -28,37 +28,37 @@ final class JoinClient {
             Status.Code.UNIMPLEMENTED,
             Status.Code.NOT_FOUND);
 
-    private final JoinInstruction order;
-    private final int members;
-    private final BiFunction<String, JoinRequest, CompletableFuture<JoinResponse>> wire;
-    private final Runnable done;
+    private final JoinInstruction instruction;
+    private final int replicationFactor;
+    private final BiFunction<String, JoinRequest, CompletableFuture<JoinResponse>> transport;
+    private final Runnable onJoined;
     private List<String> peers = List.of();
 
     /**
-     * @param members the replication factor in this node's configuration
-     * @param wire sends a join request to a gRPC address
-     * @param done called once this node belongs to the cluster
+     * @param replicationFactor the replication factor in this node's configuration
+     * @param transport sends a join request to a gRPC address
+     * @param onJoined called once this node belongs to the cluster
      */
     JoinClient(
-            JoinInstruction order,
-            int members,
-            BiFunction<String, JoinRequest, CompletableFuture<JoinResponse>> wire,
-            Runnable done) {
-        this.order = order;
-        this.members = members;
-        this.wire = wire;
-        this.done = done;
+            JoinInstruction instruction,
+            int replicationFactor,
+            BiFunction<String, JoinRequest, CompletableFuture<JoinResponse>> transport,
+            Runnable onJoined) {
+        this.instruction = instruction;
+        this.replicationFactor = replicationFactor;
+        this.transport = transport;
+        this.onJoined = onJoined;
     }
 
     String address() {
-        return order.address();
+        return instruction.address();
     }
 
-    CompletableFuture<JoinResponse> ask(NodeEntry self, ImmutableSettings settings) {
-        return wire.apply(
-                order.address(),
+    CompletableFuture<JoinResponse> requestAdmission(NodeEntry self, ImmutableSettings settings) {
+        return transport.apply(
+                instruction.address(),
                 JoinRequest.newBuilder()
-                        .setToken(order.token())
+                        .setToken(instruction.token())
                         .setNodeId(self.nodeId())
                         .setName(self.name())
                         .setAddress(self.peerAddr())
@@ -69,12 +69,12 @@ final class JoinClient {
                         .setHashSeed(settings.hashSeed())
                         .setFormatVersion(settings.formatVersion())
                         .setVirtualNodes(settings.virtualNodes())
-                        .setReplication(members)
+                        .setReplication(replicationFactor)
                         .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                         .build());
     }
 
-    void admitted(JoinResponse response) {
+    void onAdmitted(JoinResponse response) {
         peers = List.copyOf(response.getPeersList());
     }
 
@@ -85,14 +85,14 @@ final class JoinClient {
 
     /** Called once this node has stored a topology that contains it. */
     void complete() {
-        done.run();
+        onJoined.run();
     }
 
     /** Returns the error text if the failure is permanent; empty if a retry may succeed. */
-    static Optional<String> refusal(Throwable failure) {
+    static Optional<String> permanentFailure(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return FINAL.contains(Status.fromThrowable(cause).getCode())
+        return PERMANENT_FAILURES.contains(Status.fromThrowable(cause).getCode())
                 ? Optional.of(RpcFailureText.text(failure))
                 : Optional.empty();
     }

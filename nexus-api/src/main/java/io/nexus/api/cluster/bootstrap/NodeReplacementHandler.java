@@ -40,30 +40,30 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeReplacementHandler {
     private static final Logger log = LoggerFactory.getLogger(NodeReplacementHandler.class);
-    private static final long DECIDE_SECONDS = 5;
+    private static final long SUBMIT_TIMEOUT_SECONDS = 5;
 
     private final LocalState self;
-    private final TopologyTracker layout;
-    private final FailureDetector watch;
-    private final BootstrapTransport wire;
+    private final TopologyTracker topology;
+    private final FailureDetector failureDetector;
+    private final BootstrapTransport transport;
     private final CommandRouter router;
 
     public NodeReplacementHandler(
             LocalState self,
-            TopologyTracker layout,
-            FailureDetector watch,
-            BootstrapTransport wire,
+            TopologyTracker topology,
+            FailureDetector failureDetector,
+            BootstrapTransport transport,
             CommandRouter router) {
         this.self = self;
-        this.layout = layout;
-        this.watch = watch;
-        this.wire = wire;
+        this.topology = topology;
+        this.failureDetector = failureDetector;
+        this.transport = transport;
         this.router = router;
     }
 
     CompletableFuture<ReplaceReply> replace(ReplaceRequest request) {
         NodeEntry node = TopologyMapper.fromWire(request.getNode());
-        ClusterPlan plan = layout.current();
+        ClusterPlan plan = topology.current();
         if (plan.nodes().stream().anyMatch(entry -> entry.nodeId().equals(node.nodeId()))) {
             return CompletableFuture.completedFuture(ReplaceReply.newBuilder()
                     .setAccepted(true)
@@ -75,24 +75,25 @@ public final class NodeReplacementHandler {
             return refused("this node supports only feature level " + request.getSupportedFeatureLevel()
                     + ", but the cluster is at level " + plan.featureLevel() + ": upgrade the node first");
         }
-        Optional<NodeEntry> old = plan.nodes().stream()
+        Optional<NodeEntry> predecessor = plan.nodes().stream()
                 .filter(entry -> entry.peerAddr().equals(node.peerAddr()))
                 .findFirst();
-        if (old.isEmpty()) {
+        if (predecessor.isEmpty()) {
             return refused("cluster " + plan.clusterId() + " has no node at " + node.peerAddr()
                     + ": add a new node with a join token and `nexus join`");
         }
-        String oldId = old.get().nodeId();
-        if (oldId.equals(self.selfId()) || watch.liveness(oldId).state() == State.UP) {
+        String oldId = predecessor.get().nodeId();
+        if (oldId.equals(self.selfId()) || failureDetector.liveness(oldId).state() == State.UP) {
             return refused("node " + oldId + " still answers at " + node.peerAddr());
         }
         HelloRequest hello = HelloRequest.newBuilder()
                 .setClusterId(plan.clusterId())
                 .addAllPeers(request.getPeersList())
                 .build();
-        return wire.hello(node.peerAddr(), hello)
+        return transport
+                .hello(node.peerAddr(), hello)
                 .thenCompose(reply -> isBlank(reply, node)
-                        ? decide(oldId, node)
+                        ? submitReplacement(oldId, node)
                         : refused("a node other than the requester answers at " + node.peerAddr()))
                 .exceptionally(failure -> refusal(RpcFailureText.text(failure)));
     }
@@ -101,35 +102,35 @@ public final class NodeReplacementHandler {
         return reply.getNode().getNodeId().equals(node.nodeId()) && reply.getBlank();
     }
 
-    private CompletableFuture<ReplaceReply> decide(String oldId, NodeEntry node) {
+    private CompletableFuture<ReplaceReply> submitReplacement(String oldId, NodeEntry node) {
         log.atInfo()
                 .addKeyValue("lost", oldId)
                 .addKeyValue("node", node.nodeId())
                 .log("Replacing a node that lost its disk");
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DECIDE_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SUBMIT_TIMEOUT_SECONDS);
         return router.submit(
                         META_SEGMENT,
                         ReplicaAssignments.commandId("replace " + oldId + " by " + node.nodeId()),
                         new Command.ReplaceNode(oldId, node),
                         deadline)
-                .thenApply(NodeReplacementHandler::decided);
+                .thenApply(NodeReplacementHandler::toReply);
     }
 
     /**
      * Refuses even on success: the new topology arrives with the meta group's change sets, and the requester retries
      * until this node has it.
      */
-    private static ReplaceReply decided(CommandResult decided) {
-        return decided.outcome() instanceof Outcome.Rejected rejected
+    private static ReplaceReply toReply(CommandResult result) {
+        return result.outcome() instanceof Outcome.Rejected rejected
                 ? refusal(rejected.detail())
                 : refusal("the replacement is recorded, and the new topology is on its way");
     }
 
-    private static CompletableFuture<ReplaceReply> refused(String why) {
-        return CompletableFuture.completedFuture(refusal(why));
+    private static CompletableFuture<ReplaceReply> refused(String reason) {
+        return CompletableFuture.completedFuture(refusal(reason));
     }
 
-    private static ReplaceReply refusal(String why) {
-        return ReplaceReply.newBuilder().setRefusal(why).build();
+    private static ReplaceReply refusal(String reason) {
+        return ReplaceReply.newBuilder().setRefusal(reason).build();
     }
 }

@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The gRPC server on the peer port. Its keepalive and size limits match the channels of {@link PeerChannels}. */
 public final class PeerServer implements AutoCloseable {
-    private static final long PING_MIN_SECONDS = 5;
-    private static final int WINDOW_BYTES = 4 << 20;
-    private static final int MESSAGE_BYTES = 8 << 20;
-    private static final long DRAIN_SECONDS = 2;
+    private static final long MIN_KEEPALIVE_SECONDS = 5;
+    private static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
+    private static final int MAX_MESSAGE_BYTES = 8 << 20;
+    private static final long DRAIN_TIMEOUT_SECONDS = 2;
     /**
      * Streams on the path of every allocation. Their handlers never block, so they run directly on the Netty event
      * loop.
      */
-    private static final Set<MethodDescriptor<?, ?>> PROMPT =
+    private static final Set<MethodDescriptor<?, ?>> EVENT_LOOP_METHODS =
             Set.of(ForwardServiceGrpc.getForwardMethod(), FeedServiceGrpc.getTailMethod());
 
     private final Server server;
-    private final MutableHandlerRegistry later = new MutableHandlerRegistry();
+    private final MutableHandlerRegistry addedServices = new MutableHandlerRegistry();
 
     /**
      * Creates the server without starting it.
@@ -46,16 +46,16 @@ public final class PeerServer implements AutoCloseable {
             InetSocketAddress listen, NodeIdentity identity, List<BindableService> services, Executor executor) {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(listen)
                 .executor(executor)
-                .callExecutor(new PromptOnLoop())
+                .callExecutor(new EventLoopDispatch())
                 .intercept(new ClusterIdInterceptor(identity))
-                .permitKeepAliveTime(PING_MIN_SECONDS, TimeUnit.SECONDS)
+                .permitKeepAliveTime(MIN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .keepAliveTime(2 * PING_MIN_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(PING_MIN_SECONDS, TimeUnit.SECONDS)
-                .flowControlWindow(WINDOW_BYTES)
-                .maxInboundMessageSize(MESSAGE_BYTES);
+                .keepAliveTime(2 * MIN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(MIN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES);
         services.forEach(builder::addService);
-        builder.fallbackHandlerRegistry(later);
+        builder.fallbackHandlerRegistry(addedServices);
         this.server = builder.build();
     }
 
@@ -70,25 +70,25 @@ public final class PeerServer implements AutoCloseable {
 
     /** Adds a service to the running server. Most services exist only once the node is in a cluster. */
     public void add(BindableService service) {
-        later.addService(service);
+        addedServices.addService(service);
     }
 
     public int port() {
         return server.getPort();
     }
 
-    private static final class PromptOnLoop implements ServerCallExecutorSupplier {
+    private static final class EventLoopDispatch implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-            return PROMPT.contains(call.getMethodDescriptor()) ? Runnable::run : null;
+            return EVENT_LOOP_METHODS.contains(call.getMethodDescriptor()) ? Runnable::run : null;
         }
     }
 
     /** Cancels all calls immediately, as a crash would. */
-    public void cut() {
+    public void abort() {
         server.shutdownNow();
         try {
-            server.awaitTermination(DRAIN_SECONDS, TimeUnit.SECONDS);
+            server.awaitTermination(DRAIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -99,7 +99,7 @@ public final class PeerServer implements AutoCloseable {
     public void close() {
         server.shutdown();
         try {
-            if (!server.awaitTermination(DRAIN_SECONDS, TimeUnit.SECONDS)) {
+            if (!server.awaitTermination(DRAIN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 server.shutdownNow();
             }
         } catch (InterruptedException e) {

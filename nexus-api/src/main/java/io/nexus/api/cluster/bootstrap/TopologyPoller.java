@@ -27,60 +27,61 @@ import java.util.concurrent.TimeUnit;
  * <p>Runs on the disk thread and never blocks.
  */
 public final class TopologyPoller {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final LocalState self;
-    private final TopologyTracker layout;
-    private final FailureDetector watch;
-    private final BootstrapTransport wire;
+    private final TopologyTracker topology;
+    private final FailureDetector failureDetector;
+    private final BootstrapTransport transport;
     private final AnnouncedAddresses announced;
-    private long leaderlessSince;
-    private int asked;
+    private long waitingSinceNanos;
+    private int requestCount;
 
     public TopologyPoller(
             LocalState self,
-            TopologyTracker layout,
-            FailureDetector watch,
-            BootstrapTransport wire,
+            TopologyTracker topology,
+            FailureDetector failureDetector,
+            BootstrapTransport transport,
             AnnouncedAddresses announced) {
         this.announced = announced;
         this.self = self;
-        this.layout = layout;
-        this.watch = watch;
-        this.wire = wire;
-        this.leaderlessSince = self.nanos().getAsLong();
+        this.topology = topology;
+        this.failureDetector = failureDetector;
+        this.transport = transport;
+        this.waitingSinceNanos = self.nanos().getAsLong();
     }
 
-    public void look() {
+    public void poll() {
         GroupState meta = self.groups().group(META_SEGMENT);
         boolean leaderless = meta.hosted() && (meta.leaderId() == null || meta.condition() == Condition.STOPPED);
         long now = self.nanos().getAsLong();
-        if (leaderless && now - leaderlessSince < PATIENCE_NANOS) {
+        if (leaderless && now - waitingSinceNanos < POLL_INTERVAL_NANOS) {
             return;
         }
-        leaderlessSince = now;
+        waitingSinceNanos = now;
         if (leaderless) {
-            ask(layout.current());
+            requestTopology(topology.current());
         }
     }
 
     /** Asks one reachable peer, a different one each time. A topology that is not newer is ignored. */
-    private void ask(ClusterPlan plan) {
+    private void requestTopology(ClusterPlan plan) {
         List<NodeEntry> others = plan.nodes().stream()
                 .filter(node -> !node.nodeId().equals(self.selfId()))
-                .filter(node -> watch.liveness(node.nodeId()).state() == State.UP)
+                .filter(node -> failureDetector.liveness(node.nodeId()).state() == State.UP)
                 .map(announced::resolve)
                 .toList();
-        NodeEntry own = new ReplicaAssignments(plan, self.selfId()).entry(self.selfId());
-        if (others.isEmpty() || own == null) {
+        NodeEntry selfEntry = new ReplicaAssignments(plan, self.selfId()).entry(self.selfId());
+        if (others.isEmpty() || selfEntry == null) {
             return;
         }
-        ReplaceRequest request =
-                ReplaceRequest.newBuilder().setNode(TopologyMapper.toWire(own)).build();
-        String address = others.get(asked++ % others.size()).peerAddr();
-        CompletableFuture<Void> unused = wire.replace(address, request).thenAccept(reply -> {
+        ReplaceRequest request = ReplaceRequest.newBuilder()
+                .setNode(TopologyMapper.toWire(selfEntry))
+                .build();
+        String address = others.get(requestCount++ % others.size()).peerAddr();
+        CompletableFuture<Void> unused = transport.replace(address, request).thenAccept(reply -> {
             if (reply.getAccepted()) {
-                layout.hear(TopologyMapper.fromWire(reply.getPlan()));
+                topology.adoptFromPeer(TopologyMapper.fromWire(reply.getPlan()));
             }
         });
     }

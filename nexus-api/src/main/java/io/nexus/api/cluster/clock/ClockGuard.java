@@ -29,28 +29,28 @@ import org.slf4j.LoggerFactory;
  * {@link LeaseClock}, which only slews towards this time, keeps their steps out of the log.
  *
  * <p>After startup, no time is available until the clocks of a majority of the nodes are known, or until
- * {@value #GRACE_SECONDS} seconds after the first heartbeat. Without that limit, a node that wins an election but gets
+ * {@value #STARTUP_GRACE_SECONDS} seconds after the first heartbeat. Without that limit, a node that wins an election but gets
  * no heartbeat replies would block its segments forever.
  *
  * <p>Thread-safe and non-blocking.
  */
 public final class ClockGuard {
     private static final Logger log = LoggerFactory.getLogger(ClockGuard.class);
-    private static final long GRACE_SECONDS = 3;
+    private static final long STARTUP_GRACE_SECONDS = 3;
     /**
      * A slower reply gives an imprecise reading, because the peer read its clock at an unknown point of the round trip.
      * Such a reading is used only if there is no earlier one from that peer.
      */
-    private static final long ROUND_TRIP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long MAX_ROUND_TRIP_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private final InstantSource wall;
     private final LongSupplier nanos;
     private final Settings settings;
-    private final Map<String, Heard> heard = new ConcurrentHashMap<>();
-    private final AtomicReference<State> shown = new AtomicReference<>(State.AGREES);
-    private volatile int others;
+    private final Map<String, Reading> readings = new ConcurrentHashMap<>();
+    private final AtomicReference<State> loggedState = new AtomicReference<>(State.AGREES);
+    private volatile int peerCount;
     /** The time of the first round of heartbeats; null before it. */
-    private volatile @Nullable Long askedNanos;
+    private volatile @Nullable Long firstHeartbeatNanos;
 
     /**
      * Limits on the offset between the local clock and the median.
@@ -69,7 +69,7 @@ public final class ClockGuard {
     }
 
     /** A peer's wall clock at one instant of the local monotonic clock. */
-    private record Heard(long wallMillis, long atNanos) {
+    private record Reading(long wallMillis, long atNanos) {
         long at(long nowNanos) {
             return wallMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - atNanos);
         }
@@ -88,11 +88,11 @@ public final class ClockGuard {
     }
 
     /** Sets the peers before a round of heartbeats, and discards the readings of all other nodes. */
-    void watch(Collection<String> nodeIds) {
-        heard.keySet().retainAll(nodeIds);
-        others = nodeIds.size();
-        if (askedNanos == null) {
-            askedNanos = nanos.getAsLong();
+    void setPeers(Collection<String> nodeIds) {
+        readings.keySet().retainAll(nodeIds);
+        peerCount = nodeIds.size();
+        if (firstHeartbeatNanos == null) {
+            firstHeartbeatNanos = nanos.getAsLong();
         }
     }
 
@@ -101,29 +101,29 @@ public final class ClockGuard {
      *
      * @param wallMillis the peer's wall clock, read between sending and receiving; 0 if not reported
      */
-    void heard(String nodeId, long wallMillis, long sentNanos, long receivedNanos) {
+    void record(String nodeId, long wallMillis, long sentNanos, long receivedNanos) {
         long roundTrip = receivedNanos - sentNanos;
-        if (wallMillis > 0 && (roundTrip <= ROUND_TRIP_NANOS_MAX || !heard.containsKey(nodeId))) {
-            heard.put(nodeId, new Heard(wallMillis, sentNanos + roundTrip / 2));
-            show();
+        if (wallMillis > 0 && (roundTrip <= MAX_ROUND_TRIP_NANOS || !readings.containsKey(nodeId))) {
+            readings.put(nodeId, new Reading(wallMillis, sentNanos + roundTrip / 2));
+            logStateChange();
         }
     }
 
     /** The cluster's wall time in milliseconds since the epoch; empty until the clocks have been compared. */
     public OptionalLong millis() {
         long now = nanos.getAsLong();
-        if (!comparable(now)) {
+        if (!hasEnoughReadings(now)) {
             return OptionalLong.empty();
         }
-        long own = wall.millis();
-        long median = median(own, now);
-        return OptionalLong.of(Math.abs(own - median) <= settings.max.toMillis() ? own : median);
+        long local = wall.millis();
+        long median = median(local, now);
+        return OptionalLong.of(Math.abs(local - median) <= settings.max.toMillis() ? local : median);
     }
 
     /** Returns the local clock minus the median, in milliseconds; 0 while no other clock is known. */
     public long offsetMillis() {
-        long own = wall.millis();
-        return own - median(own, nanos.getAsLong());
+        long local = wall.millis();
+        return local - median(local, nanos.getAsLong());
     }
 
     /** Returns whether the median is being used instead of the local clock. */
@@ -138,52 +138,53 @@ public final class ClockGuard {
         if (state == State.AGREES) {
             return Optional.empty();
         }
-        String used = state == State.CORRECTED
+        String consequence = state == State.CORRECTED
                 ? "leases use the median instead"
                 : "beyond " + settings.max.toMillis() + " ms, leases use the median instead";
         return Optional.of("this node's clock is " + Math.abs(offset) + " ms " + (offset > 0 ? "ahead of" : "behind")
-                + " the median of the cluster's clocks (" + heard.size() + " other clocks known): synchronize it; "
-                + used);
+                + " the median of the cluster's clocks (" + readings.size() + " other clocks known): synchronize it; "
+                + consequence);
     }
 
-    private boolean comparable(long now) {
-        Long asked = askedNanos;
-        return asked != null && (knowsMajority() || now - asked > TimeUnit.SECONDS.toNanos(GRACE_SECONDS));
+    private boolean hasEnoughReadings(long now) {
+        Long firstHeartbeat = firstHeartbeatNanos;
+        return firstHeartbeat != null
+                && (knowsMajority() || now - firstHeartbeat > TimeUnit.SECONDS.toNanos(STARTUP_GRACE_SECONDS));
     }
 
     /** Whether the wall clocks of a majority of the nodes are known, this node's included. */
     boolean knowsMajority() {
-        return (heard.size() + 1) * 2 > others + 1;
+        return (readings.size() + 1) * 2 > peerCount + 1;
     }
 
     /** Whether the wall clocks of all nodes are known. */
     boolean knowsAll() {
-        return heard.size() >= others;
+        return readings.size() >= peerCount;
     }
 
-    private long median(long own, long now) {
+    private long median(long local, long now) {
         long[] clocks = LongStream.concat(
-                        LongStream.of(own), heard.values().stream().mapToLong(other -> other.at(now)))
+                        LongStream.of(local), readings.values().stream().mapToLong(other -> other.at(now)))
                 .sorted()
                 .toArray();
         return clocks[(clocks.length - 1) / 2];
     }
 
     private State state(long offsetMillis) {
-        long off = Math.abs(offsetMillis);
-        if (off > settings.max.toMillis()) {
+        long distance = Math.abs(offsetMillis);
+        if (distance > settings.max.toMillis()) {
             return State.CORRECTED;
         }
-        return off > settings.warn.toMillis() ? State.OFF : State.AGREES;
+        return distance > settings.warn.toMillis() ? State.OFF : State.AGREES;
     }
 
-    private void show() {
+    private void logStateChange() {
         long offset = offsetMillis();
-        State now = state(offset);
-        if (shown.getAndSet(now) != now) {
+        State current = state(offset);
+        if (loggedState.getAndSet(current) != current) {
             log.atWarn()
                     .addKeyValue("offsetMillis", offset)
-                    .addKeyValue("state", now)
+                    .addKeyValue("state", current)
                     .log("The local clock's offset from the cluster median crossed a limit");
         }
     }

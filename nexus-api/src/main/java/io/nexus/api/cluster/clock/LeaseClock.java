@@ -101,9 +101,9 @@ public final class LeaseClock implements TimestampSource {
     }
 
     /** Called before each round of heartbeats, with the other nodes of the cluster. */
-    public void watch(Collection<String> nodeIds) {
+    public void setPeers(Collection<String> nodeIds) {
         synchronized (this) {
-            wall.watch(nodeIds);
+            wall.setPeers(nodeIds);
             peers.keySet().retainAll(nodeIds);
             reconcile();
         }
@@ -115,9 +115,9 @@ public final class LeaseClock implements TimestampSource {
      *
      * @param leaseMillis the peer's {@link #publishedMillis}; 0 also from a version that has no lease clock
      */
-    public synchronized void heard(
+    public synchronized void record(
             String nodeId, long wallMillis, long leaseMillis, long sentNanos, long receivedNanos) {
-        wall.heard(nodeId, wallMillis, sentNanos, receivedNanos);
+        wall.record(nodeId, wallMillis, sentNanos, receivedNanos);
         if (leaseMillis <= 0) {
             peers.remove(nodeId);
         } else if (!established || receivedNanos - sentNanos <= tolerance.toNanos()) {
@@ -163,7 +163,7 @@ public final class LeaseClock implements TimestampSource {
                 .toArray();
 
         long time = before;
-        if (!established && (others.length > 0 || heardEnoughPeers(now))) {
+        if (!established && (others.length > 0 || enoughPeersReplied(now))) {
             established = true;
             time = others.length > 0 ? lowerMedian(LongStream.of(others)) : target;
         }
@@ -182,7 +182,7 @@ public final class LeaseClock implements TimestampSource {
         }
     }
 
-    private boolean heardEnoughPeers(long now) {
+    private boolean enoughPeersReplied(long now) {
         if (majoritySinceNanos == null && wall.knowsMajority()) {
             majoritySinceNanos = now;
         }

@@ -16,29 +16,31 @@ import java.util.function.Supplier;
  * each reply carries its new one. A peer whose disk lacks the mark is told to stop after a short delay. The delay lets
  * the other peers reply first, because {@link RolledBackPeers} may decide that this node must stop instead.
  *
- * @param later runs a task after that delay
- * @param refused called if this node must stop
+ * @param delayedExecutor runs a task after that delay
+ * @param stopLocalNode called if this node must stop
  */
 public record DiskMarkTransport(
-        HeartbeatTransport wire,
+        HeartbeatTransport next,
         DiskMarks marks,
-        RolledBackPeers old,
+        RolledBackPeers rolledBackPeers,
         Supplier<ClusterPlan> plan,
-        Executor later,
-        Consumer<DataDirectoryException> refused)
+        Executor delayedExecutor,
+        Consumer<DataDirectoryException> stopLocalNode)
         implements HeartbeatTransport {
     @Override
     public CompletableFuture<HeartbeatReply> send(String nodeId, HeartbeatRequest request) {
-        HeartbeatRequest question =
-                request.toBuilder().setTold(marks.toldBy(nodeId)).setAsks(true).build();
-        return wire.send(nodeId, question).thenApply(reply -> {
-            old.answered(nodeId, reply.getForgot());
+        HeartbeatRequest query = request.toBuilder()
+                .setTold(marks.peerMark(nodeId))
+                .setAsks(true)
+                .build();
+        return next.send(nodeId, query).thenApply(reply -> {
+            rolledBackPeers.record(nodeId, reply.getForgot());
             if (reply.getForgot()) {
-                later.execute(() -> accuse(nodeId, question));
+                delayedExecutor.execute(() -> stopPeerOrSelf(nodeId, query));
                 throw new IllegalStateException("the node runs on an old copy of its disk");
             }
             if (reply.getMark().getNodeId().equals(nodeId)) {
-                marks.heard(reply.getMark());
+                marks.recordPeerMark(reply.getMark());
             }
             return reply;
         });
@@ -48,9 +50,9 @@ public record DiskMarkTransport(
      * Stops the peer or this node. The reply is ignored: if the request is lost, the next heartbeat detects the
      * rollback again.
      */
-    private void accuse(String nodeId, HeartbeatRequest question) {
-        old.outnumber(plan.get()).ifPresentOrElse(refused, () -> {
-            var unused = wire.send(nodeId, question.toBuilder().setAsks(false).build());
+    private void stopPeerOrSelf(String nodeId, HeartbeatRequest query) {
+        rolledBackPeers.checkMajority(plan.get()).ifPresentOrElse(stopLocalNode, () -> {
+            var unused = next.send(nodeId, query.toBuilder().setAsks(false).build());
         });
     }
 }

@@ -27,7 +27,7 @@ public final class FailureDetector implements PeerReports {
     private final HeartbeatSettings settings;
     private final LongSupplier nanos;
     private final UnaryOperator<String> names;
-    private final Map<String, Watch> watches = new ConcurrentHashMap<>();
+    private final Map<String, PeerState> peers = new ConcurrentHashMap<>();
 
     /**
      * @param names maps a node id to the node's name, for log messages
@@ -41,63 +41,64 @@ public final class FailureDetector implements PeerReports {
     /**
      * The heartbeat history of one peer.
      *
-     * @param earlier the report before the latest one
+     * @param previousReport the report before the latest one
      * @param sinceNanos the time of the latest reply, or of the first heartbeat if there has been no reply
-     * @param trouble the reason why the latest heartbeat failed; empty if it succeeded
-     * @param shown the state that was last logged
+     * @param failure the reason why the latest heartbeat failed; empty if it succeeded
+     * @param loggedState the state that was last logged
      */
-    private record Watch(
+    private record PeerState(
             @Nullable PeerReport report,
-            @Nullable PeerReport earlier,
-            int missed,
+            @Nullable PeerReport previousReport,
+            int recordFailure,
             long sinceNanos,
-            String trouble,
-            State shown) {}
+            String failure,
+            State loggedState) {}
 
     /** Sets the peers to track and forgets all other nodes. */
-    public void watch(Collection<String> nodeIds) {
-        watches.keySet().retainAll(nodeIds);
+    public void setPeers(Collection<String> nodeIds) {
+        peers.keySet().retainAll(nodeIds);
         for (String nodeId : nodeIds) {
-            watches.computeIfAbsent(nodeId, id -> new Watch(null, null, 0, nanos.getAsLong(), "", State.SUSPECT));
+            peers.computeIfAbsent(nodeId, id -> new PeerState(null, null, 0, nanos.getAsLong(), "", State.SUSPECT));
         }
     }
 
-    public void answered(PeerReport report) {
-        watches.computeIfPresent(
+    public void recordReply(PeerReport report) {
+        peers.computeIfPresent(
                 report.nodeId(),
-                (nodeId, before) ->
-                        shown(nodeId, new Watch(report, before.report, 0, report.receivedNanos(), "", before.shown)));
+                (nodeId, before) -> logStateChange(
+                        nodeId,
+                        new PeerState(report, before.report, 0, report.receivedNanos(), "", before.loggedState)));
     }
 
-    public void missed(String nodeId, String trouble) {
-        watches.computeIfPresent(
+    public void recordFailure(String nodeId, String failure) {
+        peers.computeIfPresent(
                 nodeId,
-                (id, before) -> shown(
+                (id, before) -> logStateChange(
                         id,
-                        new Watch(
+                        new PeerState(
                                 before.report,
-                                before.earlier,
-                                before.missed + 1,
+                                before.previousReport,
+                                before.recordFailure + 1,
                                 before.sinceNanos,
-                                trouble,
-                                before.shown)));
+                                failure,
+                                before.loggedState)));
     }
 
     public Liveness liveness(String nodeId) {
-        Watch watch = watches.get(nodeId);
-        return watch == null ? new Liveness(State.DOWN, -1) : liveness(watch);
+        PeerState peer = peers.get(nodeId);
+        return peer == null ? new Liveness(State.DOWN, -1) : liveness(peer);
     }
 
     @Override
     public @Nullable PeerReport report(String nodeId) {
-        Watch watch = watches.get(nodeId);
-        return watch == null ? null : watch.report;
+        PeerState peer = peers.get(nodeId);
+        return peer == null ? null : peer.report;
     }
 
     @Override
     public List<PeerReport> reports() {
-        return watches.values().stream()
-                .map(Watch::report)
+        return peers.values().stream()
+                .map(PeerState::report)
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -107,17 +108,17 @@ public final class FailureDetector implements PeerReports {
      * The latest report alone is not proof, because a node can crash between raising its term and persisting it. This
      * method assumes that persisting takes less than one heartbeat interval.
      */
-    public Map<Integer, Long> termsTold(String nodeId) {
-        Watch watch = watches.get(nodeId);
-        PeerReport last = watch == null ? null : watch.report;
-        PeerReport earlier = watch == null ? null : watch.earlier;
+    public Map<Integer, Long> persistedTerms(String nodeId) {
+        PeerState peer = peers.get(nodeId);
+        PeerReport last = peer == null ? null : peer.report;
+        PeerReport previousReport = peer == null ? null : peer.previousReport;
         Map<Integer, Long> terms = new TreeMap<>();
-        if (last != null && earlier != null) {
+        if (last != null && previousReport != null) {
             last.hosted().forEach(segment -> {
-                PeerReport.Copy now = last.copies().get(segment);
-                PeerReport.Copy then = earlier.copies().get(segment);
-                if (now != null && then != null) {
-                    terms.put(segment, Math.min(now.term(), then.term()));
+                PeerReport.Replica latestReplica = last.replicas().get(segment);
+                PeerReport.Replica previousReplica = previousReport.replicas().get(segment);
+                if (latestReplica != null && previousReplica != null) {
+                    terms.put(segment, Math.min(latestReplica.term(), previousReplica.term()));
                 }
             });
         }
@@ -125,32 +126,33 @@ public final class FailureDetector implements PeerReports {
     }
 
     /** Returns the failure text of each peer whose latest heartbeat failed. */
-    public List<String> troubles() {
-        return watches.values().stream()
-                .map(Watch::trouble)
-                .filter(trouble -> !trouble.isEmpty())
+    public List<String> failures() {
+        return peers.values().stream()
+                .map(PeerState::failure)
+                .filter(failure -> !failure.isEmpty())
                 .toList();
     }
 
-    private Liveness liveness(Watch watch) {
-        long age = nanos.getAsLong() - watch.sinceNanos;
+    private Liveness liveness(PeerState peer) {
+        long age = nanos.getAsLong() - peer.sinceNanos;
         State state = age > settings.ttl().toNanos()
                 ? State.DOWN
-                : watch.report == null || watch.missed >= settings.suspectAfter() ? State.SUSPECT : State.UP;
-        return new Liveness(state, watch.report == null ? -1 : TimeUnit.NANOSECONDS.toMillis(age));
+                : peer.report == null || peer.recordFailure >= settings.suspectAfter() ? State.SUSPECT : State.UP;
+        return new Liveness(state, peer.report == null ? -1 : TimeUnit.NANOSECONDS.toMillis(age));
     }
 
-    private Watch shown(String nodeId, Watch watch) {
-        State state = liveness(watch).state();
-        if (state == watch.shown) {
-            return watch;
+    private PeerState logStateChange(String nodeId, PeerState peer) {
+        State state = liveness(peer).state();
+        if (state == peer.loggedState) {
+            return peer;
         }
         log.atInfo()
                 .addKeyValue("name", names.apply(nodeId))
                 .addKeyValue("node", nodeId)
                 .addKeyValue("state", state)
-                .addKeyValue("because", watch.trouble)
+                .addKeyValue("because", peer.failure)
                 .log("A peer's state changed");
-        return new Watch(watch.report, watch.earlier, watch.missed, watch.sinceNanos, watch.trouble, state);
+        return new PeerState(
+                peer.report, peer.previousReport, peer.recordFailure, peer.sinceNanos, peer.failure, state);
     }
 }

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FreshnessTracker {
     /** The number of heads kept for a replica that is behind. The oldest are kept, because it reaches them first. */
-    private static final int PENDING_MAX = 8;
+    private static final int MAX_PENDING_HEADS = 8;
 
     private final IntFunction<@Nullable Position> positions;
     private final LongSupplier nanos;
-    private final Map<Integer, Stream> streams = new ConcurrentHashMap<>();
+    private final Map<Integer, SegmentFreshness> segments = new ConcurrentHashMap<>();
 
     public FreshnessTracker(IntFunction<@Nullable Position> positions, LongSupplier nanos) {
         this.positions = positions;
@@ -45,13 +45,14 @@ public final class FreshnessTracker {
      */
     public void observe(int segment, int incarnation, long seq, long asOfNanos) {
         Position position = positions.apply(segment);
-        streams.computeIfAbsent(segment, number -> new Stream()).add(new Head(incarnation, seq, asOfNanos), position);
+        segments.computeIfAbsent(segment, number -> new SegmentFreshness())
+                .add(new Head(incarnation, seq, asOfNanos), position);
     }
 
     /**
      * Records that this node was the leader at the given time, so it has applied every write acknowledged before then.
      */
-    public void proven(int segment, long asOfNanos) {
+    public void recordLeadership(int segment, long asOfNanos) {
         Position position = positions.apply(segment);
         if (position != null) {
             observe(segment, position.incarnation(), position.seq(), asOfNanos);
@@ -60,13 +61,13 @@ public final class FreshnessTracker {
 
     /** Returns the bound in milliseconds, rounded up; -1 if the replica has reached no head since this node started. */
     public long stalenessMillis(int segment) {
-        Stream stream = streams.get(segment);
-        if (stream == null) {
+        SegmentFreshness freshness = segments.get(segment);
+        if (freshness == null) {
             return -1;
         }
         // Read the position before the clock and the heads: an older position can only make the bound larger.
         Position position = positions.apply(segment);
-        return stream.millisBehind(position, nanos.getAsLong());
+        return freshness.millisBehind(position, nanos.getAsLong());
     }
 
     private record Head(int incarnation, long seq, long asOfNanos) {
@@ -75,27 +76,27 @@ public final class FreshnessTracker {
         }
 
         /** Returns whether this head belongs to an incarnation that disaster recovery has superseded. */
-        boolean overtakenBy(@Nullable Position position) {
+        boolean supersededBy(@Nullable Position position) {
             return position != null && position.incarnation() > incarnation;
         }
     }
 
-    private static final class Stream {
+    private static final class SegmentFreshness {
         private final Deque<Head> pending = new ArrayDeque<>();
         private boolean known;
         private long freshAsOfNanos;
 
         synchronized void add(Head head, @Nullable Position position) {
-            settle(position);
-            if (head.overtakenBy(position) || (known && head.asOfNanos - freshAsOfNanos <= 0)) {
+            consumeReachedHeads(position);
+            if (head.supersededBy(position) || (known && head.asOfNanos - freshAsOfNanos <= 0)) {
                 return;
             }
             if (head.reachedBy(position)) {
-                fresh(head.asOfNanos);
+                markFresh(head.asOfNanos);
                 pending.removeIf(older -> older.asOfNanos - head.asOfNanos <= 0);
                 return;
             }
-            if (pending.size() == PENDING_MAX) {
+            if (pending.size() == MAX_PENDING_HEADS) {
                 pending.removeLast();
             }
             if (pending.isEmpty() || head.asOfNanos - pending.getLast().asOfNanos > 0) {
@@ -104,7 +105,7 @@ public final class FreshnessTracker {
         }
 
         synchronized long millisBehind(@Nullable Position position, long now) {
-            settle(position);
+            consumeReachedHeads(position);
             if (!known) {
                 return -1;
             }
@@ -112,14 +113,14 @@ public final class FreshnessTracker {
             return TimeUnit.NANOSECONDS.toMillis(nanosBehind + TimeUnit.MILLISECONDS.toNanos(1) - 1);
         }
 
-        private void settle(@Nullable Position position) {
-            pending.removeIf(head -> head.overtakenBy(position));
+        private void consumeReachedHeads(@Nullable Position position) {
+            pending.removeIf(head -> head.supersededBy(position));
             while (!pending.isEmpty() && pending.getFirst().reachedBy(position)) {
-                fresh(pending.removeFirst().asOfNanos);
+                markFresh(pending.removeFirst().asOfNanos);
             }
         }
 
-        private void fresh(long asOfNanos) {
+        private void markFresh(long asOfNanos) {
             if (!known || asOfNanos - freshAsOfNanos > 0) {
                 freshAsOfNanos = asOfNanos;
                 known = true;

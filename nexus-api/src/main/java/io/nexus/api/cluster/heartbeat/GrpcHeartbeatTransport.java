@@ -39,9 +39,9 @@ public final class GrpcHeartbeatTransport implements HeartbeatTransport {
         CompletableFuture<HeartbeatReply> reply = UnaryCall.of(observer -> ClusterPeerServiceGrpc.newStub(channel)
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .heartbeat(identified, observer));
-        return reply.whenComplete((answer, failure) -> {
+        return reply.whenComplete((response, failure) -> {
             if (failure != null) {
-                channels.hurry(nodeId);
+                channels.resetBackoff(nodeId);
             }
         });
     }

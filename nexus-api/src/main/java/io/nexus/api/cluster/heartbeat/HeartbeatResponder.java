@@ -27,74 +27,76 @@ public final class HeartbeatResponder {
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Part of the peer protocol: nodes of every release parse this text in a refusal, so it must not change. */
-    private static final String OUTCAST = " is not in the roster of plan version ";
+    private static final String NOT_A_MEMBER = " is not in the roster of plan version ";
 
-    private static final Pattern OUTCAST_BY = Pattern.compile(OUTCAST + "(\\d+)");
+    private static final Pattern NOT_A_MEMBER_PATTERN = Pattern.compile(NOT_A_MEMBER + "(\\d+)");
 
     private final LocalState self;
-    private final TopologyTracker layout;
-    private final QuorumLeadershipCheck proofs;
-    private final LeaderListener owners;
+    private final TopologyTracker topology;
+    private final QuorumLeadershipCheck leadershipCheck;
+    private final LeaderListener leaderListener;
     private final LeaseClock clock;
 
     public HeartbeatResponder(
             LocalState self,
-            TopologyTracker layout,
-            QuorumLeadershipCheck proofs,
-            LeaderListener owners,
+            TopologyTracker topology,
+            QuorumLeadershipCheck leadershipCheck,
+            LeaderListener leaderListener,
             LeaseClock clock) {
         this.self = self;
-        this.layout = layout;
-        this.proofs = proofs;
-        this.owners = owners;
+        this.topology = topology;
+        this.leadershipCheck = leadershipCheck;
+        this.leaderListener = leaderListener;
         this.clock = clock;
     }
 
     /** Returns the reason to refuse the heartbeat, or null if the sender is a member of this cluster. */
     public @Nullable String refusal(HeartbeatRequest request) {
-        ClusterPlan plan = layout.current();
+        ClusterPlan plan = topology.current();
         if (!request.getClusterId().equals(plan.clusterId())) {
             return "this node belongs to cluster " + plan.clusterId() + ", not to " + request.getClusterId();
         }
         boolean known = plan.nodes().stream().anyMatch(entry -> entry.nodeId().equals(request.getFrom()));
-        return known ? null : "node " + request.getFrom() + OUTCAST + plan.version() + ": was it replaced or removed?";
+        return known
+                ? null
+                : "node " + request.getFrom() + NOT_A_MEMBER + plan.version() + ": was it replaced or removed?";
     }
 
     /**
      * Parses a refusal. If the sender was refused as a non-member, returns the version of the refusing node's topology;
      * otherwise 0.
      */
-    public static long outcastBy(String refusal) {
-        Matcher words = OUTCAST_BY.matcher(refusal);
-        return words.find() ? Long.parseLong(words.group(1)) : 0;
+    public static long excludingTopologyVersion(String refusal) {
+        Matcher matcher = NOT_A_MEMBER_PATTERN.matcher(refusal);
+        return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
     }
 
-    public HeartbeatReply answer(HeartbeatRequest request) {
+    public HeartbeatReply respond(HeartbeatRequest request) {
         HeartbeatReply.Builder reply = HeartbeatReply.newBuilder()
                 .setNodeId(self.selfId())
-                .setClusterId(layout.current().clusterId());
+                .setClusterId(topology.current().clusterId());
         for (LeadClaim claim : request.getClaimsList()) {
-            owners.owner(claim.getSegment(), claim.getTerm(), request.getFrom());
-            if (agrees(claim)) {
+            leaderListener.onLeader(claim.getSegment(), claim.getTerm(), request.getFrom());
+            if (isCurrentTerm(claim)) {
                 reply.addConfirmed(claim.getSegment());
             }
         }
         if (!request.getProofOnly()) {
             reply.setWallMs(clock.wallMillis()).setLeaseClockMs(clock.publishedMillis());
-            layout.current().groups().forEach(segment -> report(segment, request.getFrom(), reply));
+            topology.current().groups().forEach(segment -> addSegmentReport(segment, request.getFrom(), reply));
         }
         return reply.build();
     }
 
-    private boolean agrees(LeadClaim claim) {
+    private boolean isCurrentTerm(LeadClaim claim) {
         GroupState state = self.groups().group(claim.getSegment());
         return state.hosted() && state.condition() != Condition.STOPPED && state.term() == claim.getTerm();
     }
 
-    private void report(int segment, String asker, HeartbeatReply.Builder reply) {
+    private void addSegmentReport(int segment, String senderId, HeartbeatReply.Builder reply) {
         GroupState state = self.groups().group(segment);
         // Read the confirmation first, so that the position includes every write acknowledged before the confirmation.
-        QuorumLeadershipCheck.Proof proof = proofs.proof(segment);
+        QuorumLeadershipCheck.Confirmation confirmation = leadershipCheck.latestConfirmation(segment);
         Position position = self.position(segment);
         if (state.hosted()) {
             reply.addHosted(segment);
@@ -102,15 +104,15 @@ public final class HeartbeatResponder {
         if (position != null || state.leaderId() != null) {
             reply.addProgress(progress(state, position));
         }
-        if (position != null && state.leaderReady() && proof != null && proof.term() == state.term()) {
-            long ageNanos = Math.max(0, self.nanos().getAsLong() - proof.asOfNanos());
+        if (position != null && state.leaderReady() && confirmation != null && confirmation.term() == state.term()) {
+            long ageNanos = Math.max(0, self.nanos().getAsLong() - confirmation.asOfNanos());
             reply.addHeads(Head.newBuilder()
                     .setSegment(segment)
-                    .setTerm(proof.term())
+                    .setTerm(confirmation.term())
                     .setIncarnation(position.incarnation())
                     .setSeq(position.seq())
                     .setProofAgeMs((ageNanos + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI)
-                    .setSeated(state.members().contains(asker))
+                    .setSeated(state.members().contains(senderId))
                     .addAllMembers(state.members()));
         }
     }
@@ -122,7 +124,7 @@ public final class HeartbeatResponder {
                 .setSegment(state.segment())
                 .setIncarnation(position == null ? 0 : position.incarnation())
                 .setSeq(position == null ? 0 : position.seq())
-                .setLive(position != null && self.isWhole(state))
+                .setLive(position != null && self.isUsable(state))
                 .setLeader(leader == null ? "" : leader)
                 .setTerm(state.term())
                 .setDigestHi(digest.hi())

@@ -25,56 +25,56 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeartbeatSender {
     private final LocalState self;
-    private final TopologyTracker layout;
-    private final HeartbeatTransport wire;
+    private final TopologyTracker topology;
+    private final HeartbeatTransport transport;
     private final HeartbeatSettings settings;
     private final EventThread thread;
-    private final Sinks sinks;
+    private final Consumers consumers;
 
     /** The components that consume heartbeat replies. */
-    public record Sinks(
-            QuorumLeadershipCheck proofs,
-            FailureDetector watch,
+    public record Consumers(
+            QuorumLeadershipCheck leadershipCheck,
+            FailureDetector failureDetector,
             FreshnessTracker freshness,
-            LeaderListener owners,
+            LeaderListener leaderListener,
             LeaseClock clock) {}
 
     public HeartbeatSender(
             LocalState self,
-            TopologyTracker layout,
-            HeartbeatTransport wire,
+            TopologyTracker topology,
+            HeartbeatTransport transport,
             HeartbeatSettings settings,
             EventThread thread,
-            Sinks sinks) {
+            Consumers consumers) {
         this.self = self;
-        this.layout = layout;
-        this.wire = wire;
+        this.topology = topology;
+        this.transport = transport;
         this.settings = settings;
         this.thread = thread;
-        this.sinks = sinks;
+        this.consumers = consumers;
     }
 
     public void start() {
-        thread.every(settings.interval().toMillis(), this::beat);
+        thread.every(settings.interval().toMillis(), this::sendRound);
     }
 
-    private void beat() {
-        ClusterPlan plan = layout.current();
+    private void sendRound() {
+        ClusterPlan plan = topology.current();
         List<String> others = plan.nodes().stream()
                 .map(NodeEntry::nodeId)
                 .filter(nodeId -> !nodeId.equals(self.selfId()))
                 .toList();
-        sinks.watch.watch(others);
-        sinks.clock.watch(others);
-        QuorumRound round = sinks.proofs.begin(segments(plan));
+        consumers.failureDetector.setPeers(others);
+        consumers.clock.setPeers(others);
+        QuorumRound round = consumers.leadershipCheck.beginRound(segments(plan));
         HeartbeatRequest request = HeartbeatRequest.newBuilder()
-                .addAllClaims(round.wire())
+                .addAllClaims(round.toMessages())
                 .addAllHosted(segments(plan).stream()
                         .filter(segment -> self.groups().group(segment).hosted())
                         .toList())
                 .build();
         for (String node : others) {
-            thread.when(wire.send(node, request), (reply, failure) -> answered(round, node, reply, failure));
+            thread.when(transport.send(node, request), (reply, failure) -> onReply(round, node, reply, failure));
         }
     }
 
@@ -82,31 +82,31 @@ public final class HeartbeatSender {
         return plan.groups().boxed().toList();
     }
 
-    private void answered(QuorumRound round, String node, @Nullable HeartbeatReply reply, @Nullable Throwable failure) {
+    private void onReply(QuorumRound round, String node, @Nullable HeartbeatReply reply, @Nullable Throwable failure) {
         if (reply == null) {
-            sinks.watch.missed(node, failure == null ? "no reply" : RpcFailureText.text(failure));
+            consumers.failureDetector.recordFailure(node, failure == null ? "no reply" : RpcFailureText.text(failure));
             return;
         }
         if (!reply.getNodeId().equals(node)) {
-            sinks.watch.missed(node, "node " + reply.getNodeId() + " answers at its address");
+            consumers.failureDetector.recordFailure(node, "node " + reply.getNodeId() + " answers at its address");
             return;
         }
         long now = self.nanos().getAsLong();
-        sinks.watch.answered(PeerReport.of(reply, now));
-        sinks.clock.heard(node, reply.getWallMs(), reply.getLeaseClockMs(), round.sentNanos(), now);
-        sinks.proofs.agreed(round, node, reply.getConfirmedList());
+        consumers.failureDetector.recordReply(PeerReport.of(reply, now));
+        consumers.clock.record(node, reply.getWallMs(), reply.getLeaseClockMs(), round.sentNanos(), now);
+        consumers.leadershipCheck.recordAcks(round, node, reply.getConfirmedList());
         for (Head head : reply.getHeadsList()) {
             // The reply was created after the request was sent, so this bound holds without synchronized clocks.
-            sinks.freshness.observe(
+            consumers.freshness.observe(
                     head.getSegment(),
                     head.getIncarnation(),
                     head.getSeq(),
                     round.sentNanos() - TimeUnit.MILLISECONDS.toNanos(head.getProofAgeMs()));
-            sinks.owners.owner(head.getSegment(), head.getTerm(), node);
+            consumers.leaderListener.onLeader(head.getSegment(), head.getTerm(), node);
         }
         for (Progress progress : reply.getProgressList()) {
             if (!progress.getLeader().isEmpty()) {
-                sinks.owners.owner(progress.getSegment(), progress.getTerm(), progress.getLeader());
+                consumers.leaderListener.onLeader(progress.getSegment(), progress.getTerm(), progress.getLeader());
             }
         }
     }

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** Implements {@link ClusterView} from the tracked topology and the results of heartbeats. */
 public record ObservedCluster(
-        LocalState self, TopologyTracker layout, FailureDetector watch, FreshnessTracker freshness)
+        LocalState self, TopologyTracker topology, FailureDetector failureDetector, FreshnessTracker freshness)
         implements ClusterView {
     @Override
     public String selfId() {
@@ -20,17 +20,17 @@ public record ObservedCluster(
 
     @Override
     public ClusterPlan plan() {
-        return layout.current();
+        return topology.current();
     }
 
     @Override
     public ClusterChanges changes() {
-        return layout.changes();
+        return topology.changes();
     }
 
     @Override
     public Liveness liveness(String nodeId) {
-        return nodeId.equals(selfId()) ? new Liveness(State.UP, 0) : watch.liveness(nodeId);
+        return nodeId.equals(selfId()) ? new Liveness(State.UP, 0) : failureDetector.liveness(nodeId);
     }
 
     @Override
@@ -38,10 +38,10 @@ public record ObservedCluster(
         GroupState state = self.groups().group(segment);
         if (state.condition() == Condition.INSTALLING || !self.intact().test(segment)) {
             return -1; // the position may be current while the rows do not match it, or while listeners have not seen
-                       // them
+            // them
         }
         // The leader of a group with one voting replica is never stale: no other node can commit entries.
-        boolean alone = state.leaderReady() && state.members().equals(List.of(selfId()));
-        return alone ? 0 : freshness.stalenessMillis(segment);
+        boolean soleVoter = state.leaderReady() && state.members().equals(List.of(selfId()));
+        return soleVoter ? 0 : freshness.stalenessMillis(segment);
     }
 }

@@ -41,51 +41,55 @@ import org.jspecify.annotations.Nullable;
  * replica.
  *
  * <p><b>Batching.</b> Waiting requests share the next round, and a reply counts for a request only if its round began
- * after the request. A round begins once the previous one has its majorities, or {@value #SPACING_MILLIS} ms after the
+ * after the request. A round begins once the previous one has its majorities, or {@value #ROUND_SPACING_MILLIS} ms after the
  * previous one began, so an unresponsive replica delays no request. Periodic heartbeats count as rounds too.
  *
- * <p>Threads: {@link #confirm} and {@link #proof} may be called from any thread. Everything else is confined to the
+ * <p>Threads: {@link #confirm} and {@link #latestConfirmation} may be called from any thread. Everything else is confined to the
  * cluster thread.
  */
 public final class QuorumLeadershipCheck implements LeadershipCheck {
-    private static final long LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(950);
-    private static final long SPACING_MILLIS = 5;
+    private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(950);
+    private static final long ROUND_SPACING_MILLIS = 5;
     private static final long RETRY_MILLIS = 50;
-    private static final int OUTSTANDING_MAX = 8;
+    private static final int MAX_IN_FLIGHT_PER_PEER = 8;
 
     private final LocalState self;
-    private final HeartbeatTransport wire;
+    private final HeartbeatTransport transport;
     private final EventThread thread;
-    private final Executor answers;
-    private final Proven listener;
-    private final Map<Integer, Proof> proofs = new ConcurrentHashMap<>();
-    private final Map<Integer, List<Question>> questions = new TreeMap<>();
-    private final Map<String, Integer> outstanding = new HashMap<>();
-    private long rounds;
-    private @Nullable QuorumRound youngest;
-    private boolean opening;
-    private boolean sweeping;
+    private final Executor completionExecutor;
+    private final Listener listener;
+    private final Map<Integer, Confirmation> confirmations = new ConcurrentHashMap<>();
+    private final Map<Integer, List<Request>> pendingRequests = new TreeMap<>();
+    private final Map<String, Integer> inFlight = new HashMap<>();
+    private long roundCount;
+    private @Nullable QuorumRound latestRound;
+    private boolean roundScheduled;
+    private boolean sweepScheduled;
     private boolean stopped;
 
     /**
-     * @param answers completes the futures, so that callers' dependent actions do not run on the cluster thread
+     * @param completionExecutor completes the futures, so that callers' dependent actions do not run on the cluster thread
      * @param listener receives each confirmation, on the cluster thread
      */
     public QuorumLeadershipCheck(
-            LocalState self, HeartbeatTransport wire, EventThread thread, Executor answers, Proven listener) {
+            LocalState self,
+            HeartbeatTransport transport,
+            EventThread thread,
+            Executor completionExecutor,
+            Listener listener) {
         this.self = self;
-        this.wire = wire;
+        this.transport = transport;
         this.thread = thread;
-        this.answers = answers;
+        this.completionExecutor = completionExecutor;
         this.listener = listener;
     }
 
     /** Evidence that at {@code asOfNanos} this node led the segment in {@code term} and no later term had a leader. */
-    public record Proof(long term, long asOfNanos) {}
+    public record Confirmation(long term, long asOfNanos) {}
 
     @FunctionalInterface
-    public interface Proven {
-        void proven(int segment, Proof proof);
+    public interface Listener {
+        void onConfirmed(int segment, Confirmation confirmation);
     }
 
     /**
@@ -93,44 +97,44 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
      *
      * @param firstRound the first round whose replies count for it
      */
-    private record Question(long firstRound, long askedNanos, CompletableFuture<Boolean> answer) {}
+    private record Request(long firstRound, long requestedNanos, CompletableFuture<Boolean> result) {}
 
     /** Returns the latest confirmation for a segment; null if there has been none since this node started. */
     @Nullable
-    Proof proof(int segment) {
-        return proofs.get(segment);
+    Confirmation latestConfirmation(int segment) {
+        return confirmations.get(segment);
     }
 
     @Override
     public CompletableFuture<Boolean> confirm(int segment) {
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        if (!thread.run(() -> ask(segment, answer))) {
-            answer.complete(false);
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        if (!thread.run(() -> enqueue(segment, result))) {
+            result.complete(false);
         }
-        return answer;
+        return result;
     }
 
-    private void ask(int segment, CompletableFuture<Boolean> answer) {
-        Question question = new Question(rounds + 1, self.nanos().getAsLong(), answer);
+    private void enqueue(int segment, CompletableFuture<Boolean> result) {
+        Request pendingRequest = new Request(roundCount + 1, self.nanos().getAsLong(), result);
         if (stopped || !self.groups().group(segment).leaderReady()) {
-            reply(question, false);
+            complete(pendingRequest, false);
             return;
         }
-        questions.computeIfAbsent(segment, number -> new ArrayList<>()).add(question);
-        openWhenDue();
-        if (!sweeping) {
-            sweeping = true;
-            thread.after(RETRY_MILLIS, this::sweepAgain);
+        pendingRequests.computeIfAbsent(segment, number -> new ArrayList<>()).add(pendingRequest);
+        sendRoundWhenDue();
+        if (!sweepScheduled) {
+            sweepScheduled = true;
+            thread.after(RETRY_MILLIS, this::sweepAndReschedule);
         }
     }
 
-    private void sweepAgain() {
+    private void sweepAndReschedule() {
         try {
             sweep();
         } finally {
-            sweeping = !questions.isEmpty();
-            if (sweeping) {
-                thread.after(RETRY_MILLIS, this::sweepAgain);
+            sweepScheduled = !pendingRequests.isEmpty();
+            if (sweepScheduled) {
+                thread.after(RETRY_MILLIS, this::sweepAndReschedule);
             }
         }
     }
@@ -138,8 +142,8 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
     /** Completes all waiting and future requests with false. */
     public void stop() {
         stopped = true;
-        questions.values().forEach(open -> open.forEach(question -> reply(question, false)));
-        questions.clear();
+        pendingRequests.values().forEach(waiting -> waiting.forEach(pendingRequest -> complete(pendingRequest, false)));
+        pendingRequests.clear();
     }
 
     /**
@@ -148,85 +152,86 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
      */
     private void sweep() {
         long now = self.nanos().getAsLong();
-        questions.forEach((segment, open) -> {
+        pendingRequests.forEach((segment, waiting) -> {
             boolean leads = self.groups().group(segment).leaderReady();
-            for (Iterator<Question> each = open.iterator(); each.hasNext(); ) {
-                Question question = each.next();
-                if (!leads || now - question.askedNanos > LIMIT_NANOS) {
-                    each.remove();
-                    reply(question, false);
+            for (Iterator<Request> iterator = waiting.iterator(); iterator.hasNext(); ) {
+                Request pendingRequest = iterator.next();
+                if (!leads || now - pendingRequest.requestedNanos > REQUEST_TIMEOUT_NANOS) {
+                    iterator.remove();
+                    complete(pendingRequest, false);
                 }
             }
         });
-        questions.values().removeIf(List::isEmpty);
-        if (!questions.isEmpty()) {
-            open();
+        pendingRequests.values().removeIf(List::isEmpty);
+        if (!pendingRequests.isEmpty()) {
+            sendRound();
         }
     }
 
-    private void reply(Question question, boolean proven) {
-        answers.execute(() -> question.answer.complete(proven));
+    private void complete(Request pendingRequest, boolean confirmed) {
+        completionExecutor.execute(() -> pendingRequest.result.complete(confirmed));
     }
 
-    private void openWhenDue() {
-        QuorumRound last = youngest;
+    private void sendRoundWhenDue() {
+        QuorumRound last = latestRound;
         long age = last == null ? Long.MAX_VALUE : self.nanos().getAsLong() - last.sentNanos();
-        if (last == null || last.decided() || age > TimeUnit.MILLISECONDS.toNanos(SPACING_MILLIS)) {
-            open();
-        } else if (!opening) {
-            opening = true;
-            thread.after(SPACING_MILLIS, () -> {
-                opening = false;
-                openIfAsked();
+        if (last == null || last.isComplete() || age > TimeUnit.MILLISECONDS.toNanos(ROUND_SPACING_MILLIS)) {
+            sendRound();
+        } else if (!roundScheduled) {
+            roundScheduled = true;
+            thread.after(ROUND_SPACING_MILLIS, () -> {
+                roundScheduled = false;
+                sendRoundIfNeeded();
             });
         }
     }
 
     /** Starts a round if a request has arrived since the latest round began. */
-    private void openIfAsked() {
-        boolean asked =
-                questions.values().stream().flatMap(List::stream).anyMatch(question -> question.firstRound > rounds);
-        if (asked) {
-            openWhenDue();
+    private void sendRoundIfNeeded() {
+        boolean needed = pendingRequests.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(pendingRequest -> pendingRequest.firstRound > roundCount);
+        if (needed) {
+            sendRoundWhenDue();
         }
     }
 
-    private void open() {
-        QuorumRound round = begin(Set.copyOf(questions.keySet()));
-        youngest = round;
+    private void sendRound() {
+        QuorumRound round = beginRound(Set.copyOf(pendingRequests.keySet()));
+        latestRound = round;
         HeartbeatRequest request = HeartbeatRequest.newBuilder()
-                .addAllClaims(round.wire())
+                .addAllClaims(round.toMessages())
                 .setProofOnly(true)
                 .build();
         for (String node : round.voters(self.selfId())) {
-            if (outstanding.getOrDefault(node, 0) < OUTSTANDING_MAX) {
-                outstanding.merge(node, 1, Integer::sum);
-                thread.when(wire.send(node, request), (reply, failure) -> answered(round, node, reply));
+            if (inFlight.getOrDefault(node, 0) < MAX_IN_FLIGHT_PER_PEER) {
+                inFlight.merge(node, 1, Integer::sum);
+                thread.when(transport.send(node, request), (reply, failure) -> onReply(round, node, reply));
             }
         }
     }
 
-    private void answered(QuorumRound round, String node, @Nullable HeartbeatReply reply) {
-        outstanding.merge(node, -1, Integer::sum);
+    private void onReply(QuorumRound round, String node, @Nullable HeartbeatReply reply) {
+        inFlight.merge(node, -1, Integer::sum);
         if (reply != null) {
-            agreed(round, node, reply.getConfirmedList());
+            recordAcks(round, node, reply.getConfirmedList());
         }
-        if (round == youngest && round.decided()) {
-            openIfAsked();
+        if (round == latestRound && round.isComplete()) {
+            sendRoundIfNeeded();
         }
     }
 
     /**
      * Begins a round for those of the given segments that this node leads. The caller must send the claims immediately.
      */
-    QuorumRound begin(Collection<Integer> segments) {
-        QuorumRound round = new QuorumRound(++rounds, self.nanos().getAsLong());
+    QuorumRound beginRound(Collection<Integer> segments) {
+        QuorumRound round = new QuorumRound(++roundCount, self.nanos().getAsLong());
         for (int segment : segments) {
             GroupState state = self.groups().group(segment);
             if (state.leaderReady()) {
                 QuorumRound.Claim claim = round.claim(state, self.selfId());
                 if (claim.hasMajority()) {
-                    majority(round, claim);
+                    onMajority(round, claim);
                 }
             }
         }
@@ -234,27 +239,27 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
     }
 
     /** Records the segments for which a peer confirmed this node's term in the given round. */
-    void agreed(QuorumRound round, String nodeId, Collection<Integer> segments) {
-        round.agreed(nodeId, segments).forEach(claim -> majority(round, claim));
+    void recordAcks(QuorumRound round, String nodeId, Collection<Integer> segments) {
+        round.recordAcks(nodeId, segments).forEach(claim -> onMajority(round, claim));
     }
 
-    private void majority(QuorumRound round, QuorumRound.Claim claim) {
+    private void onMajority(QuorumRound round, QuorumRound.Claim claim) {
         if (!claim.stillHolds(self.groups().group(claim.segment()))) {
             return;
         }
-        Proof proof = new Proof(claim.term(), round.sentNanos());
-        proofs.merge(claim.segment(), proof, (a, b) -> a.asOfNanos - b.asOfNanos > 0 ? a : b);
-        listener.proven(claim.segment(), proof);
-        List<Question> open = questions.getOrDefault(claim.segment(), List.of());
-        for (Iterator<Question> each = open.iterator(); each.hasNext(); ) {
-            Question question = each.next();
-            if (question.firstRound <= round.number()) {
-                each.remove();
-                reply(question, true);
+        Confirmation confirmation = new Confirmation(claim.term(), round.sentNanos());
+        confirmations.merge(claim.segment(), confirmation, (a, b) -> a.asOfNanos - b.asOfNanos > 0 ? a : b);
+        listener.onConfirmed(claim.segment(), confirmation);
+        List<Request> waiting = pendingRequests.getOrDefault(claim.segment(), List.of());
+        for (Iterator<Request> iterator = waiting.iterator(); iterator.hasNext(); ) {
+            Request pendingRequest = iterator.next();
+            if (pendingRequest.firstRound <= round.number()) {
+                iterator.remove();
+                complete(pendingRequest, true);
             }
         }
-        if (open.isEmpty()) {
-            questions.remove(claim.segment());
+        if (waiting.isEmpty()) {
+            pendingRequests.remove(claim.segment());
         }
     }
 }

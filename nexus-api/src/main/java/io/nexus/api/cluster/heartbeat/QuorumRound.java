@@ -32,7 +32,7 @@ final class QuorumRound {
         private final int segment;
         private final long term;
         private final Set<String> members;
-        private final Set<String> votes = new HashSet<>();
+        private final Set<String> acks = new HashSet<>();
 
         private Claim(GroupState state) {
             segment = state.segment();
@@ -45,7 +45,7 @@ final class QuorumRound {
         }
 
         boolean hasMajority() {
-            return votes.size() * 2 > members.size();
+            return acks.size() * 2 > members.size();
         }
 
         /**
@@ -78,27 +78,27 @@ final class QuorumRound {
     Claim claim(GroupState state, String selfId) {
         Claim claim = new Claim(state);
         claims.put(claim.segment, claim);
-        vote(claim, selfId);
+        addAck(claim, selfId);
         return claim;
     }
 
     /** Counts a peer's acknowledgements, and returns the claims that reached a majority through them. */
-    List<Claim> agreed(String nodeId, Collection<Integer> segments) {
+    List<Claim> recordAcks(String nodeId, Collection<Integer> segments) {
         return segments.stream()
                 .map(claims::get)
                 .filter(claim -> claim != null && !claim.hasMajority())
-                .filter(claim -> vote(claim, nodeId).hasMajority())
+                .filter(claim -> addAck(claim, nodeId).hasMajority())
                 .toList();
     }
 
-    private static Claim vote(Claim claim, String nodeId) {
+    private static Claim addAck(Claim claim, String nodeId) {
         if (claim.members.contains(nodeId)) {
-            claim.votes.add(nodeId);
+            claim.acks.add(nodeId);
         }
         return claim;
     }
 
-    boolean decided() {
+    boolean isComplete() {
         return claims.values().stream().allMatch(Claim::hasMajority);
     }
 
@@ -110,7 +110,7 @@ final class QuorumRound {
         return voters;
     }
 
-    List<LeadClaim> wire() {
+    List<LeadClaim> toMessages() {
         return claims.values().stream()
                 .map(claim -> LeadClaim.newBuilder()
                         .setSegment(claim.segment)

@@ -22,8 +22,8 @@ public final class RolledBackPeers {
     private final Set<String> nodes = ConcurrentHashMap.newKeySet();
 
     /** Records whether a peer reported that its disk lacks the mark that this node has from it. */
-    public void answered(String nodeId, boolean forgot) {
-        if (forgot) {
+    public void record(String nodeId, boolean rolledBack) {
+        if (rolledBack) {
             nodes.add(nodeId);
         } else {
             nodes.remove(nodeId);
@@ -34,9 +34,9 @@ public final class RolledBackPeers {
      * Returns the reason why this node must stop instead of the rolled-back peers; empty if they are no majority of any
      * Raft group.
      */
-    public Optional<DataDirectoryException> outnumber(ClusterPlan plan) {
-        return plan.seats().stream().anyMatch(this::isDecidedByOldDisks)
-                ? Optional.of(refused(plan))
+    public Optional<DataDirectoryException> checkMajority(ClusterPlan plan) {
+        return plan.seats().stream().anyMatch(this::hasRolledBackMajority)
+                ? Optional.of(stopException(plan))
                 : Optional.empty();
     }
 
@@ -44,12 +44,12 @@ public final class RolledBackPeers {
      * Returns whether the rolled-back replicas could have committed entries on their own. Otherwise every quorum
      * includes a replica with an intact disk.
      */
-    private boolean isDecidedByOldDisks(List<String> members) {
-        long old = members.stream().filter(nodes::contains).count();
-        return members.size() > 1 && old > members.size() / 2;
+    private boolean hasRolledBackMajority(List<String> members) {
+        long rolledBackCount = members.stream().filter(nodes::contains).count();
+        return members.size() > 1 && rolledBackCount > members.size() / 2;
     }
 
-    private DataDirectoryException refused(ClusterPlan plan) {
+    private DataDirectoryException stopException(ClusterPlan plan) {
         String names = plan.nodes().stream()
                 .filter(node -> nodes.contains(node.nodeId()))
                 .map(NodeEntry::name)

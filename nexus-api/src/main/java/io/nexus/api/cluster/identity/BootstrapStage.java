@@ -20,7 +20,7 @@ public enum BootstrapStage {
     FOUNDED;
 
     /** Returns whether the node's topology is committed, which means that its cluster exists. */
-    public boolean inForce() {
+    public boolean isCommitted() {
         return compareTo(FORMING) >= 0;
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * would be unsafe.
  */
 public record DataDirectory(Path root) {
-    private static final String IDENTITY = "node.json";
+    private static final String IDENTITY_FILE = "node.json";
 
     public Path raft() {
         return root.resolve("raft");
@@ -56,7 +56,7 @@ public record DataDirectory(Path root) {
     }
 
     private Path identity() {
-        return root.resolve(IDENTITY);
+        return root.resolve(IDENTITY_FILE);
     }
 
     /**
@@ -69,10 +69,10 @@ public record DataDirectory(Path root) {
     public NodeIdentity open(ImmutableSettings configured, NodeAddresses addresses) {
         FileChannel lock = lock();
         try {
-            IdentityFile file = new IdentityFile(root, IDENTITY);
+            IdentityFile file = new IdentityFile(root, IDENTITY_FILE);
             StoredIdentity stored = file.read().orElse(null);
             if (stored == null) {
-                refuseLeftovers();
+                checkNoOrphanedData();
                 stored = StoredIdentity.blank(UUID.randomUUID().toString());
                 file.write(stored);
             }
@@ -108,7 +108,7 @@ public record DataDirectory(Path root) {
         }
     }
 
-    private void refuseLeftovers() {
+    private void checkNoOrphanedData() {
         for (Path directory : List.of(raft(), store(), records())) {
             if (hasContent(directory)) {
                 throw new DataDirectoryException(identity() + " is missing but " + directory
@@ -120,7 +120,7 @@ public record DataDirectory(Path root) {
 
     private void check(StoredIdentity stored, ImmutableSettings configured, NodeAddresses addresses) {
         ClusterPlan plan = stored.plan();
-        if (!stored.stage().inForce() && hasContent(raft())) {
+        if (!stored.stage().isCommitted() && hasContent(raft())) {
             throw new DataDirectoryException(identity() + " says that this node has no Raft groups yet, but " + raft()
                     + " is not empty, so the file is older than the directory. Restore the newest node.json, or"
                     + " empty the data directory and start again as a new node.");
@@ -129,25 +129,25 @@ public record DataDirectory(Path root) {
             return;
         }
         if (plan.featureLevel() > FeatureLevel.HIGHEST) {
-            throw DataDirectoryException.otherConfiguration(root + " is at feature level " + plan.featureLevel()
+            throw DataDirectoryException.configurationMismatch(root + " is at feature level " + plan.featureLevel()
                     + ", but this build supports only level " + FeatureLevel.HIGHEST
                     + ". A finalized upgrade cannot be rolled back: install the newer version again.");
         }
         for (ImmutableSettings.Difference difference :
                 ImmutableSettings.of(plan).differences(configured)) {
-            throw DataDirectoryException.otherConfiguration(difference.key() + " is " + difference.mine() + " in "
+            throw DataDirectoryException.configurationMismatch(difference.key() + " is " + difference.ours() + " in "
                     + identity()
                     + " but "
                     + difference.other()
                     + " in the configuration. This setting cannot change after bootstrap. Restore the old value.");
         }
         if (stored.stage() == BootstrapStage.FOUNDED) {
-            refuseLoss(stored);
+            checkNoDataLoss(stored);
         }
         checkAddresses(stored, plan, addresses.entry(stored.nodeId()));
     }
 
-    private void refuseLoss(StoredIdentity stored) {
+    private void checkNoDataLoss(StoredIdentity stored) {
         if (!hasContent(store()) || (!stored.groups().isEmpty() && !hasContent(raft()))) {
             Path missing = hasContent(store()) ? raft() : store();
             throw new DataDirectoryException(identity() + " belongs to a running cluster but " + missing
@@ -173,21 +173,21 @@ public record DataDirectory(Path root) {
                             + " run `nexus upgrade finalize`, then change the address."
                     : " The node has not finished joining its cluster. Start it at its old address until it is ready,"
                             + " then change the address.";
-            throw DataDirectoryException.otherConfiguration(change + remedy
+            throw DataDirectoryException.configurationMismatch(change + remedy
                     + " If the old address is gone, run `nexus remove"
                     + " --dead " + recorded.name() + "` on another node and `nexus join` here with an empty data"
                     + " directory; first read \"Change a node's address\" in docs/operations/membership.md.");
         }
         if (canRecord) {
             AddressChangeValidator.conflict(plan, configured).ifPresent(conflict -> {
-                throw DataDirectoryException.otherConfiguration(
+                throw DataDirectoryException.configurationMismatch(
                         "This node cannot take its configured name and addresses: " + conflict + ".");
             });
         }
     }
 
-    private String describe(String what, String recorded, String configured) {
-        return "The " + what + " of this node is " + recorded + " in " + identity() + " but " + configured
+    private String describe(String label, String recorded, String configured) {
+        return "The " + label + " of this node is " + recorded + " in " + identity() + " but " + configured
                 + " in the configuration.";
     }
 

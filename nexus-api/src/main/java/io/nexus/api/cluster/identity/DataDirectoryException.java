@@ -2,25 +2,25 @@ package io.nexus.api.cluster.identity;
 
 /** Thrown when this process must not run with its data directory. The message is written for the operator. */
 public final class DataDirectoryException extends RuntimeException {
-    private final boolean configured;
+    private final boolean configurationError;
 
     public DataDirectoryException(String message) {
         super(message);
-        this.configured = false;
+        this.configurationError = false;
     }
 
     DataDirectoryException(String message, Throwable cause) {
         super(message, cause);
-        this.configured = false;
+        this.configurationError = false;
     }
 
-    private DataDirectoryException(String message, boolean configured) {
+    private DataDirectoryException(String message, boolean configurationError) {
         super(message);
-        this.configured = configured;
+        this.configurationError = configurationError;
     }
 
     /** Creates an exception for a directory that is intact but does not match the configuration. */
-    public static DataDirectoryException otherConfiguration(String message) {
+    public static DataDirectoryException configurationMismatch(String message) {
         return new DataDirectoryException(message, true);
     }
 
@@ -33,7 +33,7 @@ public final class DataDirectoryException extends RuntimeException {
     }
 
     /** Returns true if changing the configuration fixes the problem, and false if the directory itself is at fault. */
-    public boolean byConfiguration() {
-        return configured;
+    public boolean isConfigurationError() {
+        return configurationError;
     }
 }

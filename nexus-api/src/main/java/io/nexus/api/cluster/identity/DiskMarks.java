@@ -45,23 +45,23 @@ import java.util.zip.CRC32C;
  * <p>The file has two blocks that are overwritten alternately, in place. A crash leaves one of them intact, and a full
  * disk does not prevent the write. Each block holds a length, a CRC32C and a {@code KeptMarks} message.
  *
- * <p>Thread-safe. Only {@link #open} and {@link #raise} block on disk.
+ * <p>Thread-safe. Only {@link #open} and {@link #advance} block on disk.
  */
 public final class DiskMarks {
-    private static final int BLOCK = 4096;
-    private static final int HEADER = 2 * Integer.BYTES;
+    private static final int BLOCK_BYTES = 4096;
+    private static final int HEADER_BYTES = 2 * Integer.BYTES;
     /** The number of runs kept. A peer's mark from an earlier run can no longer be checked. */
-    public static final int RUNS = 32;
+    public static final int MAX_RUNS = 32;
 
     private final Path file;
     private final String nodeId;
     private final SecureRandom random = new SecureRandom();
-    private final Map<String, DiskMark> told = new ConcurrentHashMap<>();
+    private final Map<String, DiskMark> peerMarks = new ConcurrentHashMap<>();
     /** The last mark of each run, as persisted. */
     private volatile List<DiskMark> runs;
 
     private long version;
-    private boolean running;
+    private boolean runStarted;
 
     private DiskMarks(Path file, String nodeId, KeptMarks kept) {
         this.file = file;
@@ -70,7 +70,7 @@ public final class DiskMarks {
         this.runs = kept.getRunsList().stream()
                 .filter(run -> run.getNodeId().equals(nodeId))
                 .toList();
-        kept.getToldList().forEach(mark -> told.put(mark.getNodeId(), mark));
+        kept.getToldList().forEach(mark -> peerMarks.put(mark.getNodeId(), mark));
     }
 
     /**
@@ -90,11 +90,11 @@ public final class DiskMarks {
      * Syncs the next mark to disk, together with the peers' marks. Marks of nodes that are not cluster members are
      * dropped.
      */
-    public synchronized void raise(Collection<String> roster) {
-        told.keySet().retainAll(roster);
+    public synchronized void advance(Collection<String> memberIds) {
+        peerMarks.keySet().retainAll(memberIds);
         List<DiskMark> next = new ArrayList<>(runs);
         DiskMark last = last();
-        if (running) {
+        if (runStarted) {
             next.set(
                     next.size() - 1,
                     last.toBuilder().setCount(last.getCount() + 1).build());
@@ -106,11 +106,11 @@ public final class DiskMarks {
                     .setCount(1)
                     .build());
         }
-        List<DiskMark> kept = next.subList(Math.max(0, next.size() - RUNS), next.size());
+        List<DiskMark> kept = next.subList(Math.max(0, next.size() - MAX_RUNS), next.size());
         KeptMarks content = KeptMarks.newBuilder()
                 .setVersion(version + 1)
                 .addAllRuns(kept)
-                .addAllTold(told.values())
+                .addAllTold(peerMarks.values())
                 .build();
         try {
             write(content);
@@ -118,7 +118,7 @@ public final class DiskMarks {
             throw new UncheckedIOException("cannot write " + file, e);
         }
         version++;
-        running = true;
+        runStarted = true;
         runs = List.copyOf(kept);
     }
 
@@ -139,12 +139,12 @@ public final class DiskMarks {
     }
 
     /** Returns whether this node once sent the mark but its disk does not contain it, which proves a rollback. */
-    public boolean forgot(DiskMark mark) {
-        return forgot(nodeId, runs, mark);
+    public boolean lacks(DiskMark mark) {
+        return lacks(nodeId, runs, mark);
     }
 
     /** The same check for any node, given the runs on its disk. */
-    public static boolean forgot(String nodeId, List<DiskMark> known, DiskMark mark) {
+    public static boolean lacks(String nodeId, List<DiskMark> known, DiskMark mark) {
         if (!mark.getNodeId().equals(nodeId) || mark.getRun() == 0) {
             return false; // the mark is from a previous node at this address, or is unset
         }
@@ -155,27 +155,27 @@ public final class DiskMarks {
     }
 
     /** Records a peer's latest mark. It is persisted with this node's next mark. */
-    public void heard(DiskMark mark) {
+    public void recordPeerMark(DiskMark mark) {
         if (mark.getRun() > 0) {
-            told.put(mark.getNodeId(), mark);
+            peerMarks.put(mark.getNodeId(), mark);
         }
     }
 
     /** Returns the latest mark received from a peer. Its run is 0 if there is none. */
-    public DiskMark toldBy(String node) {
-        return told.getOrDefault(node, DiskMark.getDefaultInstance());
+    public DiskMark peerMark(String node) {
+        return peerMarks.getOrDefault(node, DiskMark.getDefaultInstance());
     }
 
-    public List<DiskMark> toldByAll() {
-        return List.copyOf(told.values());
+    public List<DiskMark> peerMarks() {
+        return List.copyOf(peerMarks.values());
     }
 
     private static KeptMarks read(Path file) throws IOException {
         KeptMarks newest = KeptMarks.getDefaultInstance();
         if (Files.exists(file)) {
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-            for (int at = 0; at + BLOCK <= bytes.capacity(); at += BLOCK) {
-                KeptMarks found = decode(bytes.slice(at, BLOCK)).orElse(newest);
+            for (int offset = 0; offset + BLOCK_BYTES <= bytes.capacity(); offset += BLOCK_BYTES) {
+                KeptMarks found = decode(bytes.slice(offset, BLOCK_BYTES)).orElse(newest);
                 newest = found.getVersion() > newest.getVersion() ? found : newest;
             }
         }
@@ -186,11 +186,11 @@ public final class DiskMarks {
     private static Optional<KeptMarks> decode(ByteBuffer block) {
         int size = block.getInt();
         int crc = block.getInt();
-        if (size <= 0 || size > BLOCK - HEADER || crc(block.slice(HEADER, size)) != crc) {
+        if (size <= 0 || size > BLOCK_BYTES - HEADER_BYTES || crc(block.slice(HEADER_BYTES, size)) != crc) {
             return Optional.empty();
         }
         try {
-            return Optional.of(KeptMarks.parseFrom(block.slice(HEADER, size)));
+            return Optional.of(KeptMarks.parseFrom(block.slice(HEADER_BYTES, size)));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }
@@ -198,8 +198,11 @@ public final class DiskMarks {
 
     private void write(KeptMarks content) throws IOException {
         byte[] bytes = content.toByteArray();
-        Invariant.check(bytes.length <= BLOCK - HEADER, "disk marks of %s bytes exceed the block size", bytes.length);
-        ByteBuffer block = ByteBuffer.allocate(BLOCK)
+        Invariant.check(
+                bytes.length <= BLOCK_BYTES - HEADER_BYTES,
+                "disk marks of %s bytes exceed the block size",
+                bytes.length);
+        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES)
                 .putInt(bytes.length)
                 .putInt(crc(ByteBuffer.wrap(bytes)))
                 .put(bytes)
@@ -207,11 +210,11 @@ public final class DiskMarks {
         boolean isNew = !Files.exists(file);
         try (FileChannel channel = FileChannel.open(file, CREATE, WRITE)) {
             if (isNew) {
-                channel.write(ByteBuffer.allocate(2 * BLOCK), 0);
+                channel.write(ByteBuffer.allocate(2 * BLOCK_BYTES), 0);
             }
-            long at = content.getVersion() % 2 * BLOCK;
+            long offset = content.getVersion() % 2 * BLOCK_BYTES;
             while (block.hasRemaining()) {
-                channel.write(block, at + block.position());
+                channel.write(block, offset + block.position());
             }
             channel.force(false);
         }

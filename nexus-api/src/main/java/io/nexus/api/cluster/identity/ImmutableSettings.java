@@ -43,20 +43,20 @@ public record ImmutableSettings(
 
     /** Returns the settings that differ, with both values. An unset cluster id matches any other. */
     public List<Difference> differences(ImmutableSettings other) {
-        List<Difference> found = new ArrayList<>();
+        List<Difference> differences = new ArrayList<>();
         if (clusterId != null && other.clusterId != null) {
-            compare(found, "cluster id", clusterId, other.clusterId);
+            compare(differences, "cluster id", clusterId, other.clusterId);
         }
-        compare(found, "cluster.segments", segmentCount, other.segmentCount);
-        compare(found, "hash seed", hashSeed, other.hashSeed);
-        compare(found, "hashring.virtual_nodes", virtualNodes, other.virtualNodes);
-        compare(found, "format version", formatVersion, other.formatVersion);
-        return found;
+        compare(differences, "cluster.segments", segmentCount, other.segmentCount);
+        compare(differences, "hash seed", hashSeed, other.hashSeed);
+        compare(differences, "hashring.virtual_nodes", virtualNodes, other.virtualNodes);
+        compare(differences, "format version", formatVersion, other.formatVersion);
+        return differences;
     }
 
-    private static void compare(List<Difference> found, String key, Object mine, Object other) {
-        if (!mine.equals(other)) {
-            found.add(new Difference(key, mine.toString(), other.toString()));
+    private static void compare(List<Difference> differences, String key, Object ours, Object other) {
+        if (!ours.equals(other)) {
+            differences.add(new Difference(key, ours.toString(), other.toString()));
         }
     }
 
@@ -65,5 +65,5 @@ public record ImmutableSettings(
      *
      * @param key the configuration key, or a description if the setting has no key
      */
-    public record Difference(String key, String mine, String other) {}
+    public record Difference(String key, String ours, String other) {}
 }

@@ -21,7 +21,7 @@ public final class JoinInstructionFile {
         this.path = directory.resolve("join");
     }
 
-    public void write(JoinInstruction order) {
+    public void write(JoinInstruction instruction) {
         try {
             Files.createDirectories(path.getParent());
             Files.deleteIfExists(path);
@@ -29,7 +29,7 @@ public final class JoinInstructionFile {
                 Files.createFile(
                         path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             }
-            Files.write(path, List.of(order.address(), order.token()));
+            Files.write(path, List.of(instruction.address(), instruction.token()));
             if (Files.getOwner(path).getName().equals("root")) {
                 Files.setOwner(path, Files.getOwner(path.getParent())); // the node may run as another user
             }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * {@link java.io.UncheckedIOException} leaves the identity unchanged. Closing unlocks the data directory.
  */
 public final class NodeIdentity implements AutoCloseable {
-    private final Consumer<StoredIdentity> disk;
-    private final Runnable release;
+    private final Consumer<StoredIdentity> writer;
+    private final Runnable unlock;
     private volatile StoredIdentity current;
 
-    public NodeIdentity(StoredIdentity current, Consumer<StoredIdentity> disk, Runnable release) {
+    public NodeIdentity(StoredIdentity current, Consumer<StoredIdentity> writer, Runnable unlock) {
         this.current = current;
-        this.disk = disk;
-        this.release = release;
+        this.writer = writer;
+        this.unlock = unlock;
     }
 
     public String nodeId() {
@@ -70,26 +70,26 @@ public final class NodeIdentity implements AutoCloseable {
     }
 
     /** Records that every node of the initial topology has accepted it. */
-    public synchronized void inForce() {
+    public synchronized void markCommitted() {
         Invariant.check(
                 current.stage() == BootstrapStage.ACCEPTED, "cannot commit the topology in stage %s", current.stage());
         write(current.with(BootstrapStage.FORMING, requirePlan()));
     }
 
     /** Returns whether this node is bootstrapping its cluster and has not finished creating its Raft groups. */
-    public synchronized boolean forming() {
+    public synchronized boolean isForming() {
         return current.stage() == BootstrapStage.FORMING;
     }
 
     /** Records that this node has entered a running cluster, as a new node or as a replacement. */
-    public synchronized void replace(ClusterPlan plan) {
+    public synchronized void joinRunningCluster(ClusterPlan plan) {
         Invariant.check(current.stage() == BootstrapStage.BLANK, "node %s cannot join a second cluster", nodeId());
         write(current.with(BootstrapStage.REPLACING, plan));
     }
 
     /** Records that this node has created its Raft groups. */
-    public synchronized void founded() {
-        Invariant.check(current.stage().inForce(), "cannot complete bootstrap in stage %s", current.stage());
+    public synchronized void markGroupsCreated() {
+        Invariant.check(current.stage().isCommitted(), "cannot complete bootstrap in stage %s", current.stage());
         if (current.stage() != BootstrapStage.FOUNDED) {
             write(current.with(BootstrapStage.FOUNDED, requirePlan()));
         }
@@ -99,7 +99,7 @@ public final class NodeIdentity implements AutoCloseable {
      * Stores a newer topology of the same cluster for the next start, and ignores an older one. Does nothing until the
      * Raft groups exist, because they must be created from the topology with which the node entered the cluster.
      */
-    public synchronized void keep(ClusterPlan plan) {
+    public synchronized void storeTopology(ClusterPlan plan) {
         ClusterPlan known = requirePlan();
         Invariant.check(
                 known.clusterId().equals(plan.clusterId()),
@@ -111,7 +111,7 @@ public final class NodeIdentity implements AutoCloseable {
     }
 
     /** Stores the segments whose Raft groups exist on this node. */
-    public synchronized void keepGroups(Collection<Integer> segments) {
+    public synchronized void storeGroups(Collection<Integer> segments) {
         List<Integer> sorted = List.copyOf(new TreeSet<>(segments));
         if (!sorted.equals(current.groups())) {
             write(current.withGroups(sorted));
@@ -120,19 +120,19 @@ public final class NodeIdentity implements AutoCloseable {
 
     @Override
     public void close() {
-        release.run();
+        unlock.run();
     }
 
     private void write(StoredIdentity next) {
-        disk.accept(next);
+        writer.accept(next);
         current = next;
     }
 
     /** Returns the canonical form of a UUID, or throws {@link IllegalArgumentException} if the text is not one. */
-    public static String uuidText(String what, String text) {
+    public static String uuidText(String label, String text) {
         String canonical = text.trim().toLowerCase(Locale.ROOT);
         if (canonical.length() != 36 || !UUID.fromString(canonical).toString().equals(canonical)) {
-            throw new IllegalArgumentException(what + " \"" + text + "\" is not a UUID");
+            throw new IllegalArgumentException(label + " \"" + text + "\" is not a UUID");
         }
         return canonical;
     }

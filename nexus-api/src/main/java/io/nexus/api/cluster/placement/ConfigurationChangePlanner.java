@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigurationChangePlanner {
     private final LocalState self;
-    private final FailureDetector watch;
+    private final FailureDetector failureDetector;
     private final RaftGroupControl control;
 
-    ConfigurationChangePlanner(LocalState self, FailureDetector watch, RaftGroupControl control) {
+    ConfigurationChangePlanner(LocalState self, FailureDetector failureDetector, RaftGroupControl control) {
         this.self = self;
-        this.watch = watch;
+        this.failureDetector = failureDetector;
         this.control = control;
     }
 
@@ -42,50 +42,52 @@ final class ConfigurationChangePlanner {
     ReplicaOperation next(ClusterPlan plan, GroupState state) {
         int segment = state.segment();
         List<String> members = state.members();
-        List<String> seated = plan.seats().get(segment);
+        List<String> assigned = plan.seats().get(segment);
         List<String> surplus = members.stream()
-                .filter(node -> !seated.contains(node))
+                .filter(node -> !assigned.contains(node))
                 .sorted(Comparator.comparing((String node) -> !isDown(node)).thenComparing(Comparator.naturalOrder()))
                 .toList();
-        boolean selfGoes = surplus.contains(self.selfId());
-        String old = surplus.stream()
+        boolean selfIsSurplus = surplus.contains(self.selfId());
+        String outgoing = surplus.stream()
                 .filter(node -> !node.equals(self.selfId()))
                 .findFirst()
                 .orElse(null);
-        NodeEntry newcomer = newcomer(plan, state);
-        if (old != null && newcomer != null && members.size() > 2) {
-            return othersHaveTheRows(state, old)
-                    ? ReplicaOperation.ofOthers(
-                            "replace a voting replica", segment, () -> control.replaceMember(segment, old, newcomer))
+        NodeEntry incoming = findIncoming(plan, state);
+        if (outgoing != null && incoming != null && members.size() > 2) {
+            return othersHaveData(state, outgoing)
+                    ? ReplicaOperation.reconfiguration(
+                            "replace a voting replica",
+                            segment,
+                            () -> control.replaceMember(segment, outgoing, incoming))
                     : null;
         }
-        String heir = selfGoes ? heir(state, seated) : null;
-        if (heir != null) {
-            return ReplicaOperation.ofOthers(
+        String transferee = selfIsSurplus ? findTransferee(state, assigned) : null;
+        if (transferee != null) {
+            return ReplicaOperation.reconfiguration(
                     "transfer leadership before a replica move",
                     segment,
-                    () -> control.transferLeadership(segment, heir));
+                    () -> control.transferLeadership(segment, transferee));
         }
-        if (newcomer != null) {
-            return othersHaveTheRows(state, newcomer.nodeId())
-                    ? ReplicaOperation.ofOthers(
-                            "add a voting replica", segment, () -> control.addMember(segment, newcomer))
+        if (incoming != null) {
+            return othersHaveData(state, incoming.nodeId())
+                    ? ReplicaOperation.reconfiguration(
+                            "add a voting replica", segment, () -> control.addMember(segment, incoming))
                     : null;
         }
-        return old != null && members.containsAll(seated) && othersHaveTheRows(state, old)
-                ? ReplicaOperation.ofOthers(
-                        "remove a voting replica", segment, () -> control.removeMember(segment, old))
+        return outgoing != null && members.containsAll(assigned) && othersHaveData(state, outgoing)
+                ? ReplicaOperation.reconfiguration(
+                        "remove a voting replica", segment, () -> control.removeMember(segment, outgoing))
                 : null;
     }
 
     /** Returns an assigned node that is not in the configuration yet and has started its empty replica. */
-    private @Nullable NodeEntry newcomer(ClusterPlan plan, GroupState state) {
-        ReplicaAssignments seats = new ReplicaAssignments(plan, self.selfId());
+    private @Nullable NodeEntry findIncoming(ClusterPlan plan, GroupState state) {
+        ReplicaAssignments assignments = new ReplicaAssignments(plan, self.selfId());
         return plan.seats().get(state.segment()).stream()
                 .filter(node -> !state.members().contains(node))
-                .filter(node -> !node.equals(self.selfId()) && waits(node, state.segment()))
+                .filter(node -> !node.equals(self.selfId()) && isReadyToJoin(node, state.segment()))
                 .sorted()
-                .map(seats::entry)
+                .map(assignments::entry)
                 .findFirst()
                 .orElse(null);
     }
@@ -94,11 +96,11 @@ final class ConfigurationChangePlanner {
      * Returns an assigned replica that is in the configuration, is up and has the data. The preferred leader comes
      * first.
      */
-    private @Nullable String heir(GroupState state, List<String> seated) {
-        return seated.stream()
+    private @Nullable String findTransferee(GroupState state, List<String> assigned) {
+        return assigned.stream()
                 .filter(node -> state.members().contains(node))
-                .filter(node -> watch.liveness(node).state() == State.UP)
-                .filter(node -> hasRows(node, state.segment()))
+                .filter(node -> failureDetector.liveness(node).state() == State.UP)
+                .filter(node -> hasData(node, state.segment()))
                 .findFirst()
                 .orElse(null);
     }
@@ -107,29 +109,29 @@ final class ConfigurationChangePlanner {
      * Returns whether every other voting replica has the segment's data. If the excluded node is down, removing it
      * gives up no available copy of the data, so other nodes that are down are not waited for.
      */
-    private boolean othersHaveTheRows(GroupState state, String but) {
-        boolean isLost = isDown(but);
+    private boolean othersHaveData(GroupState state, String excluded) {
+        boolean excludedIsDown = isDown(excluded);
         return state.members().stream()
-                .filter(member -> !member.equals(self.selfId()) && !member.equals(but))
-                .filter(member -> !isLost || !isDown(member))
-                .allMatch(member -> hasRows(member, state.segment()));
+                .filter(member -> !member.equals(self.selfId()) && !member.equals(excluded))
+                .filter(member -> !excludedIsDown || !isDown(member))
+                .allMatch(member -> hasData(member, state.segment()));
     }
 
-    private boolean hasRows(String node, int segment) {
-        PeerReport report = watch.report(node);
-        PeerReport.Copy copy = report == null ? null : report.copies().get(segment);
-        return copy != null && copy.intact();
+    private boolean hasData(String node, int segment) {
+        PeerReport report = failureDetector.report(node);
+        PeerReport.Replica replica = report == null ? null : report.replicas().get(segment);
+        return replica != null && replica.intact();
     }
 
-    private boolean waits(String nodeId, int segment) {
-        PeerReport report = watch.report(nodeId);
+    private boolean isReadyToJoin(String nodeId, int segment) {
+        PeerReport report = failureDetector.report(nodeId);
         return report != null
                 && report.hosted().contains(segment)
-                && watch.liveness(nodeId).state() == State.UP;
+                && failureDetector.liveness(nodeId).state() == State.UP;
     }
 
     /** Also true for a node that is no longer a cluster member. */
     private boolean isDown(String nodeId) {
-        return watch.liveness(nodeId).state() == State.DOWN;
+        return failureDetector.liveness(nodeId).state() == State.DOWN;
     }
 }

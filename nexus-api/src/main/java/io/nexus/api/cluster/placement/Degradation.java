@@ -19,144 +19,154 @@ import java.util.stream.Stream;
  * the part after the first semicolon.
  *
  * @param segments the segments with a missing or unhealthy voting replica, in ascending order
- * @param sentences one warning per cause
+ * @param warnings one warning per cause
  */
-public record Degradation(List<Integer> segments, List<String> sentences) {
-    private static final String META = " (0 is the meta group)";
-    static final Degradation NOTHING = new Degradation(List.of(), List.of());
+public record Degradation(List<Integer> segments, List<String> warnings) {
+    private static final String META_GROUP_NOTE = " (0 is the meta group)";
+    static final Degradation NONE = new Degradation(List.of(), List.of());
 
     public Degradation {
         segments = List.copyOf(segments);
-        sentences = List.copyOf(sentences);
+        warnings = List.copyOf(warnings);
     }
 
-    static Degradation of(PlacementSnapshot sight, TargetPlacement wanted) {
-        List<Integer> still = sight.replicated()
-                .filter(segment -> sight.changes().moveOf(segment) == null)
+    static Degradation of(PlacementSnapshot snapshot, TargetPlacement target) {
+        List<Integer> notMoving = snapshot.replicated()
+                .filter(segment -> snapshot.changes().moveOf(segment) == null)
                 .boxed()
                 .toList();
-        List<Integer> stopped = sight.replicated()
+        List<Integer> withoutMajority = snapshot.replicated()
                 .boxed()
-                .filter(segment -> sight.membersOf(segment) == null && !hasMajority(sight, segment))
+                .filter(segment -> snapshot.membersOf(segment) == null && !hasMajority(snapshot, segment))
                 .toList();
-        List<Integer> impaired = still.stream()
-                .filter(segment -> !stopped.contains(segment))
-                .filter(segment -> !sight.seats(segment).stream().allMatch(node -> sight.serves(node, segment)))
+        List<Integer> impaired = notMoving.stream()
+                .filter(segment -> !withoutMajority.contains(segment))
+                .filter(segment ->
+                        !snapshot.assignedNodes(segment).stream().allMatch(node -> snapshot.serves(node, segment)))
                 .toList();
-        Map<Integer, List<String>> few = new TreeMap<>();
-        for (int segment : still) {
-            List<String> missing = missing(sight, wanted, segment);
-            if (!stopped.contains(segment) && !missing.isEmpty()) {
-                few.put(segment, missing);
+        Map<Integer, List<String>> missingBySegment = new TreeMap<>();
+        for (int segment : notMoving) {
+            List<String> missing = missing(snapshot, target, segment);
+            if (!withoutMajority.contains(segment) && !missing.isEmpty()) {
+                missingBySegment.put(segment, missing);
             }
         }
-        List<String> sentences = new ArrayList<>();
-        if (!stopped.isEmpty()) {
-            sentences.add(stopped(sight, stopped));
+        List<String> warnings = new ArrayList<>();
+        if (!withoutMajority.isEmpty()) {
+            warnings.add(noMajorityWarning(snapshot, withoutMajority));
         }
-        for (NodeEntry entry : sight.plan().nodes()) {
-            if (sight.shutOut().contains(entry.nodeId())) {
-                sentences.add("node " + entry.name()
+        for (NodeEntry entry : snapshot.plan().nodes()) {
+            if (snapshot.excluded().contains(entry.nodeId())) {
+                warnings.add("node " + entry.name()
                         + " answers heartbeats, but no Raft group can add it: check that the other nodes can reach"
                         + " its Raft port, " + entry.raftAddr() + ". It gets no new replicas for a few minutes");
             }
-            List<Integer> missed = notServed(sight, entry, impaired);
-            if (!missed.isEmpty()) {
-                sentences.add(sentence(sight, wanted, entry, missed));
+            List<Integer> unserved = notServed(snapshot, entry, impaired);
+            if (!unserved.isEmpty()) {
+                warnings.add(underReplicatedWarning(snapshot, target, entry, unserved));
             }
-            List<Integer> alone = notServed(
-                    sight,
+            List<Integer> unservedSingleReplica = notServed(
+                    snapshot,
                     entry,
-                    sight.segments()
-                            .filter(sight.plan()::isLone)
-                            .filter(segment -> sight.changes().moveOf(segment) == null)
+                    snapshot.segments()
+                            .filter(snapshot.plan()::isLone)
+                            .filter(segment -> snapshot.changes().moveOf(segment) == null)
                             .boxed()
                             .toList());
-            if (!alone.isEmpty()) {
-                sentences.add(lone(sight.node(entry.nodeId()).up(), entry.name(), alone));
+            if (!unservedSingleReplica.isEmpty()) {
+                warnings.add(
+                        singleReplicaWarning(snapshot.node(entry.nodeId()).up(), entry.name(), unservedSingleReplica));
             }
         }
-        if (!few.isEmpty()) {
-            sentences.add("segments " + few.keySet() + META + " have fewer voting replicas than configured; missing: "
-                    + names(sight, few.values().stream().flatMap(List::stream))
+        if (!missingBySegment.isEmpty()) {
+            warnings.add("segments " + missingBySegment.keySet() + META_GROUP_NOTE
+                    + " have fewer voting replicas than configured; missing: "
+                    + names(snapshot, missingBySegment.values().stream().flatMap(List::stream))
                     + ". If a node is permanently lost, run `nexus remove --dead` and add a new node");
         }
-        List<Integer> segments = Stream.of(stopped, impaired, few.keySet())
+        List<Integer> segments = Stream.of(withoutMajority, impaired, missingBySegment.keySet())
                 .flatMap(Collection::stream)
                 .distinct()
                 .sorted()
                 .toList();
-        return new Degradation(segments, sentences);
+        return new Degradation(segments, warnings);
     }
 
-    private static boolean hasMajority(PlacementSnapshot sight, int segment) {
-        List<String> seats = sight.seats(segment);
-        return 2 * seats.stream().filter(node -> sight.serves(node, segment)).count() > seats.size();
+    private static boolean hasMajority(PlacementSnapshot snapshot, int segment) {
+        List<String> assigned = snapshot.assignedNodes(segment);
+        return 2
+                        * assigned.stream()
+                                .filter(node -> snapshot.serves(node, segment))
+                                .count()
+                > assigned.size();
     }
 
     /**
      * Returns the nodes that should get an additional replica but are unreachable; empty if one is up, because its move
      * will follow.
      */
-    private static List<String> missing(PlacementSnapshot sight, TargetPlacement wanted, int segment) {
-        List<String> seats = sight.seats(segment);
-        List<String> further = wanted.of(sight).get(segment);
-        boolean comes = further.size() <= seats.size()
-                || further.stream()
+    private static List<String> missing(PlacementSnapshot snapshot, TargetPlacement target, int segment) {
+        List<String> assigned = snapshot.assignedNodes(segment);
+        List<String> targetNodes = target.of(snapshot).get(segment);
+        boolean noneMissing = targetNodes.size() <= assigned.size()
+                || targetNodes.stream()
                         .anyMatch(node ->
-                                !seats.contains(node) && sight.node(node).up());
-        return comes
+                                !assigned.contains(node) && snapshot.node(node).up());
+        return noneMissing
                 ? List.of()
-                : further.stream().filter(node -> !seats.contains(node)).toList();
+                : targetNodes.stream().filter(node -> !assigned.contains(node)).toList();
     }
 
-    private static List<Integer> notServed(PlacementSnapshot sight, NodeEntry entry, List<Integer> segments) {
+    private static List<Integer> notServed(PlacementSnapshot snapshot, NodeEntry entry, List<Integer> segments) {
         return segments.stream()
-                .filter(segment -> sight.seats(segment).contains(entry.nodeId()))
-                .filter(segment -> !sight.serves(entry.nodeId(), segment))
+                .filter(segment -> snapshot.assignedNodes(segment).contains(entry.nodeId()))
+                .filter(segment -> !snapshot.serves(entry.nodeId(), segment))
                 .toList();
     }
 
-    private static String names(PlacementSnapshot sight, Stream<String> nodes) {
-        return nodes.distinct().map(sight::name).sorted().collect(Collectors.joining(", "));
+    private static String names(PlacementSnapshot snapshot, Stream<String> nodes) {
+        return nodes.distinct().map(snapshot::name).sorted().collect(Collectors.joining(", "));
     }
 
-    private static String stopped(PlacementSnapshot sight, List<Integer> segments) {
+    private static String noMajorityWarning(PlacementSnapshot snapshot, List<Integer> segments) {
         Map<Boolean, List<String>> byUp = segments.stream()
-                .flatMap(segment -> sight.seats(segment).stream().filter(node -> !sight.serves(node, segment)))
-                .collect(Collectors.partitioningBy(node -> sight.node(node).up()));
-        String down = names(sight, byUp.getOrDefault(false, List.of()).stream());
-        String unready = names(sight, byUp.getOrDefault(true, List.of()).stream());
-        return "as seen from this node, segments " + segments + META + " have no majority"
+                .flatMap(segment ->
+                        snapshot.assignedNodes(segment).stream().filter(node -> !snapshot.serves(node, segment)))
+                .collect(Collectors.partitioningBy(node -> snapshot.node(node).up()));
+        String down = names(snapshot, byUp.getOrDefault(false, List.of()).stream());
+        String unready = names(snapshot, byUp.getOrDefault(true, List.of()).stream());
+        return "as seen from this node, segments " + segments + META_GROUP_NOTE + " have no majority"
                 + (down.isEmpty() ? "" : ": this node is cut off, or these nodes are down: " + down)
                 + (unready.isEmpty() ? "" : ". Running, but without a usable replica of some of them: " + unready)
                 + ". Restore the missing nodes. Run `nexus segment recover` only if they are permanently lost";
     }
 
-    private static String lone(boolean isUp, String name, List<Integer> segments) {
+    private static String singleReplicaWarning(boolean isUp, String name, List<Integer> segments) {
         return "node " + name + (isUp ? " is up but does not serve " : " does not answer, and only it serves ")
                 + "segments " + segments
                 + ": their single-replica pools cannot allocate addresses. If the node's disk is lost, run"
                 + " `nexus segment recover`";
     }
 
-    private static String sentence(
-            PlacementSnapshot sight, TargetPlacement wanted, NodeEntry entry, List<Integer> missed) {
-        PlacementSnapshot.NodeSight node = sight.node(entry.nodeId());
-        String which = "segments " + missed + META + " are under-replicated";
+    private static String underReplicatedWarning(
+            PlacementSnapshot snapshot, TargetPlacement target, NodeEntry entry, List<Integer> unserved) {
+        PlacementSnapshot.NodeView node = snapshot.node(entry.nodeId());
+        String effect = "segments " + unserved + META_GROUP_NOTE + " are under-replicated";
         if (node.state() == State.UP) {
-            return "node " + entry.name() + " is up but not ready: " + which;
+            return "node " + entry.name() + " is up but not ready: " + effect;
         }
-        long left = wanted.settings().rebalanceDelay().toMillis() - node.silentMillis();
-        boolean spare = sight.plan().nodes().stream()
+        long remainingMillis = target.settings().rebalanceDelay().toMillis() - node.unreachableMillis();
+        boolean hasSpareNode = snapshot.plan().nodes().stream()
                         .map(NodeEntry::nodeId)
-                        .filter(id -> sight.standing(id).keepsSeats()
-                                && sight.node(id).up())
+                        .filter(id -> snapshot.membershipState(id).keepsSeats()
+                                && snapshot.node(id).up())
                         .count()
-                >= wanted.settings().members();
-        String then = !spare
+                >= target.settings().replicationFactor();
+        String nextStep = !hasSpareNode
                 ? "; there is no spare node to take over its replicas"
-                : left > 0 ? "; its replicas move to other nodes in " + (left + 999) / 1000 + " s" : "";
-        return "node " + entry.name() + " does not answer: " + which + then;
+                : remainingMillis > 0
+                        ? "; its replicas move to other nodes in " + (remainingMillis + 999) / 1000 + " s"
+                        : "";
+        return "node " + entry.name() + " does not answer: " + effect + nextStep;
     }
 }

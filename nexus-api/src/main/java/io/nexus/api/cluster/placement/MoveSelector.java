@@ -17,87 +17,93 @@ import org.jspecify.annotations.Nullable;
  * replica. The result depends only on the snapshot.
  */
 final class MoveSelector {
-    private final TargetPlacement wantedSeats;
+    private final TargetPlacement targetPlacement;
 
-    MoveSelector(TargetPlacement wantedSeats) {
-        this.wantedSeats = wantedSeats;
+    MoveSelector(TargetPlacement targetPlacement) {
+        this.targetPlacement = targetPlacement;
     }
 
     /**
      * A possible move. An empty {@code from} adds a replica, and an empty {@code to} removes one.
      *
-     * @param repairs whether the move restores a missing or lost replica
+     * @param isRepair whether the move restores a missing or lost replica
      */
-    private record Candidate(int segment, String from, String to, boolean repairs) {}
+    private record Candidate(int segment, String from, String to, boolean isRepair) {}
 
     /**
      * Returns the command that begins the next move or changes a preferred leader; empty if none is needed or allowed
      * now.
      */
-    Optional<RosterCommand> choose(PlacementSnapshot sight) {
-        List<List<String>> wanted = wantedSeats.of(sight);
-        long version = sight.plan().version();
-        if (sight.changes().moves().size() >= ClusterChanges.MOVES_MAX) {
+    Optional<RosterCommand> choose(PlacementSnapshot snapshot) {
+        List<List<String>> target = targetPlacement.of(snapshot);
+        long version = snapshot.plan().version();
+        if (snapshot.changes().moves().size() >= ClusterChanges.MOVES_MAX) {
             return Optional.empty();
         }
-        boolean whole = sight.replicated()
-                .filter(segment -> sight.changes().moveOf(segment) == null)
-                .allMatch(segment -> sight.seats(segment).stream().allMatch(node -> sight.serves(node, segment)));
-        Optional<RosterCommand> move = sight.segments()
-                .filter(segment -> sight.changes().moveOf(segment) == null)
-                .filter(segment -> sight.membersOf(segment) != null) // a move needs a leader
-                .mapToObj(segment -> candidate(sight, segment, wanted.get(segment)))
+        boolean allHealthy = snapshot.replicated()
+                .filter(segment -> snapshot.changes().moveOf(segment) == null)
+                .allMatch(segment ->
+                        snapshot.assignedNodes(segment).stream().allMatch(node -> snapshot.serves(node, segment)));
+        Optional<RosterCommand> move = snapshot.segments()
+                .filter(segment -> snapshot.changes().moveOf(segment) == null)
+                .filter(segment -> snapshot.membersOf(segment) != null) // a move needs a leader
+                .mapToObj(segment -> candidate(snapshot, segment, target.get(segment)))
                 .filter(Objects::nonNull)
-                .filter(candidate -> candidate.repairs || whole)
-                .min(Comparator.comparing((Candidate candidate) -> !candidate.repairs)
+                .filter(candidate -> candidate.isRepair || allHealthy)
+                .min(Comparator.comparing((Candidate candidate) -> !candidate.isRepair)
                         .thenComparing(Candidate::segment))
                 .map(candidate -> new BeginMove(version, candidate.segment, candidate.from, candidate.to));
-        return move.isPresent() || !whole || !sight.changes().moves().isEmpty() ? move : preference(sight, wanted);
+        return move.isPresent() || !allHealthy || !snapshot.changes().moves().isEmpty()
+                ? move
+                : preferredLeaderChange(snapshot, target);
     }
 
-    private @Nullable Candidate candidate(PlacementSnapshot sight, int segment, List<String> wanted) {
-        List<String> seats = sight.seats(segment);
-        List<String> going = seats.stream()
-                .filter(node -> !wanted.contains(node))
-                .sorted(Comparator.comparing((String node) -> !lost(sight, node))
-                        .thenComparing(node -> sight.node(node).up()))
+    private @Nullable Candidate candidate(PlacementSnapshot snapshot, int segment, List<String> target) {
+        List<String> assigned = snapshot.assignedNodes(segment);
+        List<String> outgoing = assigned.stream()
+                .filter(node -> !target.contains(node))
+                .sorted(Comparator.comparing((String node) -> !isLost(snapshot, node))
+                        .thenComparing(node -> snapshot.node(node).up()))
                 .toList();
-        Optional<String> to = wanted.stream()
-                .filter(node -> !seats.contains(node) && sight.canTake(node, segment))
+        Optional<String> to = target.stream()
+                .filter(node -> !assigned.contains(node) && snapshot.canHost(node, segment))
                 .findFirst();
-        boolean grows = seats.size() < wanted.size();
+        boolean grows = assigned.size() < target.size();
         if (to.isPresent() && grows) {
             return new Candidate(segment, "", to.get(), true);
         }
-        if (to.isPresent() && !going.isEmpty()) {
-            return new Candidate(segment, going.get(0), to.get(), lost(sight, going.get(0)));
+        if (to.isPresent() && !outgoing.isEmpty()) {
+            return new Candidate(segment, outgoing.get(0), to.get(), isLost(snapshot, outgoing.get(0)));
         }
-        boolean shrinks = seats.size() > wanted.size() && !going.isEmpty() && !anotherComes(sight);
-        return shrinks ? new Candidate(segment, going.get(0), "", lost(sight, going.get(0))) : null;
+        boolean shrinks = assigned.size() > target.size() && !outgoing.isEmpty() && !isNodeJoining(snapshot);
+        return shrinks ? new Candidate(segment, outgoing.get(0), "", isLost(snapshot, outgoing.get(0))) : null;
     }
 
     /**
      * Returns whether a node is joining. A replica then waits to move there, instead of being removed and added again.
      */
-    private static boolean anotherComes(PlacementSnapshot sight) {
-        return sight.nodes().entrySet().stream()
-                .anyMatch(node -> sight.standing(node.getKey()) == NodeStanding.JOINING
+    private static boolean isNodeJoining(PlacementSnapshot snapshot) {
+        return snapshot.nodes().entrySet().stream()
+                .anyMatch(node -> snapshot.membershipState(node.getKey()) == NodeStanding.JOINING
                         && node.getValue().up());
     }
 
-    private boolean lost(PlacementSnapshot sight, String node) {
-        return sight.standing(node) == NodeStanding.REMOVED || wantedSeats.silentTooLong(sight, node);
+    private boolean isLost(PlacementSnapshot snapshot, String node) {
+        return snapshot.membershipState(node) == NodeStanding.REMOVED
+                || targetPlacement.isUnreachableTooLong(snapshot, node);
     }
 
     /** Once no move is left to start, returns the command that corrects one segment's preferred leader. */
-    private static Optional<RosterCommand> preference(PlacementSnapshot sight, List<List<String>> wanted) {
-        return sight.segments()
-                .filter(segment ->
-                        !wanted.get(segment).get(0).equals(sight.seats(segment).get(0)))
-                .filter(segment ->
-                        sight.seats(segment).contains(wanted.get(segment).get(0)))
+    private static Optional<RosterCommand> preferredLeaderChange(
+            PlacementSnapshot snapshot, List<List<String>> target) {
+        return snapshot.segments()
+                .filter(segment -> !target.get(segment)
+                        .get(0)
+                        .equals(snapshot.assignedNodes(segment).get(0)))
+                .filter(segment -> snapshot.assignedNodes(segment)
+                        .contains(target.get(segment).get(0)))
                 .mapToObj(segment -> (RosterCommand) new PreferOwner(
-                        sight.plan().version(), segment, wanted.get(segment).get(0)))
+                        snapshot.plan().version(), segment, target.get(segment).get(0)))
                 .findFirst();
     }
 }

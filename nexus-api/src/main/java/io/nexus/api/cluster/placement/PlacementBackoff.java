@@ -17,17 +17,17 @@ import java.util.stream.Collectors;
  */
 final class PlacementBackoff {
     /** A failing configuration change takes a minute to time out, and may have to wait for another one first. */
-    private static final Duration PATIENCE_MIN = Duration.ofMinutes(2);
+    private static final Duration MIN_TIMEOUT = Duration.ofMinutes(2);
 
-    private final long patienceNanos;
-    private final Map<String, Long> since = new HashMap<>();
+    private final long timeoutNanos;
+    private final Map<String, Long> waitingSinceNanos = new HashMap<>();
 
     /**
      * @param rebalanceDelay the time that placement waits for an unreachable node; used as the timeout if it exceeds
      *     the minimum
      */
     PlacementBackoff(Duration rebalanceDelay) {
-        patienceNanos = (rebalanceDelay.compareTo(PATIENCE_MIN) < 0 ? PATIENCE_MIN : rebalanceDelay).toNanos();
+        timeoutNanos = (rebalanceDelay.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : rebalanceDelay).toNanos();
     }
 
     /**
@@ -35,16 +35,16 @@ final class PlacementBackoff {
      *
      * @param members the Raft configuration of each segment that has a leader
      */
-    Set<String> look(ClusterChanges changes, Map<Integer, Set<String>> members, long nowNanos) {
-        since.keySet().removeAll(newcomers(changes, members, true));
-        Set<String> outside = newcomers(changes, members, false);
-        since.entrySet().removeIf(node -> {
+    Set<String> update(ClusterChanges changes, Map<Integer, Set<String>> members, long nowNanos) {
+        waitingSinceNanos.keySet().removeAll(destinations(changes, members, true));
+        Set<String> notAdded = destinations(changes, members, false);
+        waitingSinceNanos.entrySet().removeIf(node -> {
             long age = nowNanos - node.getValue();
-            return age > 2 * patienceNanos || (age <= patienceNanos && !outside.contains(node.getKey()));
+            return age > 2 * timeoutNanos || (age <= timeoutNanos && !notAdded.contains(node.getKey()));
         });
-        outside.forEach(node -> since.putIfAbsent(node, nowNanos));
-        return since.entrySet().stream()
-                .filter(node -> nowNanos - node.getValue() > patienceNanos)
+        notAdded.forEach(node -> waitingSinceNanos.putIfAbsent(node, nowNanos));
+        return waitingSinceNanos.entrySet().stream()
+                .filter(node -> nowNanos - node.getValue() > timeoutNanos)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -53,12 +53,12 @@ final class PlacementBackoff {
      * Returns the destinations of moves in the SWITCH phase that are, or are not, in their group's configuration.
      * Groups without a leader are skipped.
      */
-    private static Set<String> newcomers(ClusterChanges changes, Map<Integer, Set<String>> members, boolean isTakenIn) {
+    private static Set<String> destinations(ClusterChanges changes, Map<Integer, Set<String>> members, boolean added) {
         return changes.moves().stream()
                 .filter(move -> move.phase() == Phase.SWITCH && !move.shrinks())
                 .filter(move -> {
                     Set<String> group = members.get(move.segment());
-                    return group != null && group.contains(move.to()) == isTakenIn;
+                    return group != null && group.contains(move.to()) == added;
                 })
                 .map(SeatMove::to)
                 .collect(Collectors.toSet());

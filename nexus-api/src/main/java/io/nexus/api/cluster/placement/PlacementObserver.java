@@ -5,7 +5,7 @@ import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReports;
-import io.nexus.api.cluster.placement.PlacementSnapshot.NodeSight;
+import io.nexus.api.cluster.placement.PlacementSnapshot.NodeView;
 import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterChanges;
@@ -24,70 +24,73 @@ final class PlacementObserver {
     private final LocalState self;
     private final ClusterView view;
     private final PeerReports reports;
-    private final PlacementBackoff shutOut;
-    private final Map<String, Long> silentSince = new HashMap<>();
+    private final PlacementBackoff backoff;
+    private final Map<String, Long> unreachableSinceNanos = new HashMap<>();
 
-    PlacementObserver(LocalState self, ClusterView view, PeerReports reports, PlacementBackoff shutOut) {
+    PlacementObserver(LocalState self, ClusterView view, PeerReports reports, PlacementBackoff backoff) {
         this.self = self;
         this.view = view;
         this.reports = reports;
-        this.shutOut = shutOut;
+        this.backoff = backoff;
     }
 
     /** Reads the changes before the topology. A topology that is newer than the changes can only delay a step. */
-    PlacementSnapshot look() {
+    PlacementSnapshot snapshot() {
         ClusterChanges changes = view.changes();
         ClusterPlan plan = view.plan();
         long now = self.nanos().getAsLong();
-        Map<String, NodeSight> nodes = new TreeMap<>();
+        Map<String, NodeView> nodes = new TreeMap<>();
         for (NodeEntry entry : plan.nodes()) {
             String node = entry.nodeId();
-            nodes.put(node, node.equals(self.selfId()) ? own(plan) : other(node, now));
+            nodes.put(node, node.equals(self.selfId()) ? observeSelf(plan) : observePeer(node, now));
         }
-        silentSince.keySet().retainAll(nodes.keySet());
+        unreachableSinceNanos.keySet().retainAll(nodes.keySet());
         Map<Integer, Set<String>> members = new HashMap<>();
         for (int segment = 0; segment < plan.groupCount(); segment++) {
-            Set<String> said = members(segment);
-            if (said != null) {
-                members.put(segment, said);
+            Set<String> configuration = members(segment);
+            if (configuration != null) {
+                members.put(segment, configuration);
             }
         }
-        return new PlacementSnapshot(plan, changes, nodes, members, shutOut.look(changes, members, now));
+        return new PlacementSnapshot(plan, changes, nodes, members, backoff.update(changes, members, now));
     }
 
-    private NodeSight other(String node, long now) {
+    private NodeView observePeer(String node, long now) {
         State state = view.liveness(node).state();
         if (state == State.UP) {
-            silentSince.remove(node);
+            unreachableSinceNanos.remove(node);
         }
-        long silent = state == State.UP ? 0 : now - silentSince.computeIfAbsent(node, id -> now);
+        long unreachableNanos = state == State.UP ? 0 : now - unreachableSinceNanos.computeIfAbsent(node, id -> now);
         PeerReport report = reports.report(node);
-        Map<Integer, Long> copies = new HashMap<>();
+        Map<Integer, Long> replicaSeqs = new HashMap<>();
         if (report != null) {
-            report.copies().forEach((segment, copy) -> {
-                if (copy.intact()) {
-                    copies.put(segment, copy.seq());
+            report.replicas().forEach((segment, replica) -> {
+                if (replica.intact()) {
+                    replicaSeqs.put(segment, replica.seq());
                 }
             });
         }
-        return new NodeSight(
-                state, TimeUnit.NANOSECONDS.toMillis(silent), report == null ? Set.of() : report.hosted(), copies);
+        return new NodeView(
+                state,
+                TimeUnit.NANOSECONDS.toMillis(unreachableNanos),
+                report == null ? Set.of() : report.hosted(),
+                replicaSeqs);
     }
 
-    private NodeSight own(ClusterPlan plan) {
+    private NodeView observeSelf(ClusterPlan plan) {
         Set<Integer> hosted = new HashSet<>();
-        Map<Integer, Long> copies = new HashMap<>();
+        Map<Integer, Long> replicaSeqs = new HashMap<>();
         for (int segment = 0; segment < plan.groupCount(); segment++) {
             GroupState group = self.groups().group(segment);
             Position position = self.store().segment(segment).position();
             if (group.hosted()) {
                 hosted.add(segment);
             }
-            if (position != null && self.isWhole(group)) {
-                copies.put(segment, position.seq());
+            if (position != null && self.isUsable(group)) {
+                replicaSeqs.put(segment, position.seq());
             }
         }
-        return new NodeSight(State.UP, 0, hosted, copies);
+        return new NodeView(State.UP, 0, hosted, replicaSeqs);
     }
 
     /**
@@ -95,16 +98,16 @@ final class PlacementObserver {
      * term; null if there is none.
      */
     private @Nullable Set<String> members(int segment) {
-        GroupState own = self.groups().group(segment);
-        if (own.leaderReady()) {
-            return Set.copyOf(own.members());
+        GroupState local = self.groups().group(segment);
+        if (local.leaderReady()) {
+            return Set.copyOf(local.members());
         }
-        PeerReport.Led latest = null;
+        PeerReport.Leadership latest = null;
         for (PeerReport report : reports.reports()) {
-            PeerReport.Led led = report.led().get(segment);
-            boolean answers = view.liveness(report.nodeId()).state() == State.UP;
-            if (led != null && answers && (latest == null || led.term() > latest.term())) {
-                latest = led;
+            PeerReport.Leadership leadership = report.leaderships().get(segment);
+            boolean isUp = view.liveness(report.nodeId()).state() == State.UP;
+            if (leadership != null && isUp && (latest == null || leadership.term() > latest.term())) {
+                latest = leadership;
             }
         }
         return latest == null ? null : latest.members();

@@ -16,43 +16,43 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes the state of every cluster member, by node id
  * @param members the Raft configuration of each segment according to its leader; absent while no leader is known
- * @param shutOut the nodes that {@link PlacementBackoff} currently excludes
+ * @param excluded the nodes that {@link PlacementBackoff} currently excludes
  */
 record PlacementSnapshot(
         ClusterPlan plan,
         ClusterChanges changes,
-        Map<String, NodeSight> nodes,
+        Map<String, NodeView> nodes,
         Map<Integer, Set<String>> members,
-        Set<String> shutOut) {
+        Set<String> excluded) {
 
     /**
      * The observed state of one node.
      *
-     * @param silentMillis the time since the node was last UP; 0 while it is UP
+     * @param unreachableMillis the time since the node was last UP; 0 while it is UP
      * @param hosted the segments whose Raft group runs on the node
-     * @param copies the sequence number of each usable replica on the node, by segment
+     * @param replicaSeqs the sequence number of each usable replica on the node, by segment
      */
-    record NodeSight(State state, long silentMillis, Set<Integer> hosted, Map<Integer, Long> copies) {
-        static final NodeSight UNSEEN = new NodeSight(State.SUSPECT, 0, Set.of(), Map.of());
+    record NodeView(State state, long unreachableMillis, Set<Integer> hosted, Map<Integer, Long> replicaSeqs) {
+        static final NodeView UNKNOWN = new NodeView(State.SUSPECT, 0, Set.of(), Map.of());
 
         boolean up() {
             return state == State.UP;
         }
 
-        boolean has(int segment) {
-            return copies.containsKey(segment);
+        boolean hasReplica(int segment) {
+            return replicaSeqs.containsKey(segment);
         }
     }
 
-    NodeSight node(String nodeId) {
-        return nodes.getOrDefault(nodeId, NodeSight.UNSEEN);
+    NodeView node(String nodeId) {
+        return nodes.getOrDefault(nodeId, NodeView.UNKNOWN);
     }
 
-    NodeStanding standing(String nodeId) {
+    NodeStanding membershipState(String nodeId) {
         return changes.standing(nodeId);
     }
 
-    List<String> seats(int segment) {
+    List<String> assignedNodes(int segment) {
         return plan.seats().get(segment);
     }
 
@@ -70,13 +70,13 @@ record PlacementSnapshot(
      * Returns whether the node can be assigned a voting replica: it is active, up and not excluded, has a read replica
      * to start from, and runs no Raft group left over from an earlier assignment.
      */
-    boolean canTake(String nodeId, int segment) {
-        NodeSight seen = node(nodeId);
-        return standing(nodeId) == NodeStanding.ACTIVE
-                && !shutOut.contains(nodeId)
-                && seen.up()
-                && seen.has(segment)
-                && !seen.hosted().contains(segment);
+    boolean canHost(String nodeId, int segment) {
+        NodeView view = node(nodeId);
+        return membershipState(nodeId) == NodeStanding.ACTIVE
+                && !excluded.contains(nodeId)
+                && view.up()
+                && view.hasReplica(segment)
+                && !view.hosted().contains(segment);
     }
 
     /** Returns the segment's Raft configuration; null while no leader is known. */
@@ -87,8 +87,8 @@ record PlacementSnapshot(
 
     /** Returns whether the node is up, runs the segment's Raft group and has a usable replica. */
     boolean serves(String nodeId, int segment) {
-        NodeSight node = node(nodeId);
-        return node.up() && node.hosted().contains(segment) && node.has(segment);
+        NodeView node = node(nodeId);
+        return node.up() && node.hosted().contains(segment) && node.hasReplica(segment);
     }
 
     String name(String nodeId) {

@@ -18,117 +18,121 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProgressEvaluator {
     /** A joining node is caught up when each of its replicas is at most this many change sets behind. */
-    private static final long LEVEL_LAG = 1_000;
+    private static final long MAX_CAUGHT_UP_LAG = 1_000;
     /** A move is abandoned if its destination is unreachable for this long before it becomes a voting replica. */
-    private static final long PREPARE_SILENT_MILLIS = 15_000;
+    private static final long PREPARE_UNREACHABLE_MILLIS = 15_000;
 
-    private final TargetPlacement wantedSeats;
+    private final TargetPlacement targetPlacement;
 
-    ProgressEvaluator(TargetPlacement wantedSeats) {
-        this.wantedSeats = wantedSeats;
+    ProgressEvaluator(TargetPlacement targetPlacement) {
+        this.targetPlacement = targetPlacement;
     }
 
     /** Returns the command that records the next finished step; empty if there is none. */
-    Optional<RosterCommand> next(PlacementSnapshot sight) {
-        Stream<@Nullable RosterCommand> moves = sight.changes().moves().stream().map(move -> advance(sight, move));
+    Optional<RosterCommand> next(PlacementSnapshot snapshot) {
+        Stream<@Nullable RosterCommand> moves =
+                snapshot.changes().moves().stream().map(move -> advance(snapshot, move));
         Stream<@Nullable RosterCommand> nodes =
-                sight.plan().nodes().stream().map(NodeEntry::nodeId).map(node -> mark(sight, node));
+                snapshot.plan().nodes().stream().map(NodeEntry::nodeId).map(node -> membershipChange(snapshot, node));
         return Stream.concat(moves, nodes).flatMap(Stream::ofNullable).findFirst();
     }
 
-    private @Nullable RosterCommand advance(PlacementSnapshot sight, SeatMove move) {
-        boolean isInVain = move.phase() == SeatMove.Phase.PREPARE
-                ? unfit(sight, move)
-                : isUnchanged(sight, move) && (stranded(sight, move) || unwanted(sight, move));
-        if (isInVain) {
+    private @Nullable RosterCommand advance(PlacementSnapshot snapshot, SeatMove move) {
+        boolean abandon = move.phase() == SeatMove.Phase.PREPARE
+                ? isDestinationUnfit(snapshot, move)
+                : isUnchanged(snapshot, move)
+                        && (isDestinationLost(snapshot, move) || isDestinationExcluded(snapshot, move));
+        if (abandon) {
             return new AdvanceMove(move.id(), move.phase(), true);
         }
-        boolean over = switch (move.phase()) {
+        boolean phaseFinished = switch (move.phase()) {
             case PREPARE -> {
-                PlacementSnapshot.NodeSight to = sight.node(move.to());
+                PlacementSnapshot.NodeView to = snapshot.node(move.to());
                 yield to.up() && to.hosted().contains(move.segment());
             }
-            case SWITCH -> switched(sight, move) || stranded(sight, move);
-            case RETIRE -> retired(sight, move);
+            case SWITCH -> isSwitched(snapshot, move) || isDestinationLost(snapshot, move);
+            case RETIRE -> isSourceRetired(snapshot, move);
         };
-        return over ? new AdvanceMove(move.id(), move.phase(), false) : null;
+        return phaseFinished ? new AdvanceMove(move.id(), move.phase(), false) : null;
     }
 
-    private static boolean unfit(PlacementSnapshot sight, SeatMove move) {
-        return sight.standing(move.to()) != NodeStanding.ACTIVE
-                || sight.node(move.to()).silentMillis() > PREPARE_SILENT_MILLIS;
+    private static boolean isDestinationUnfit(PlacementSnapshot snapshot, SeatMove move) {
+        return snapshot.membershipState(move.to()) != NodeStanding.ACTIVE
+                || snapshot.node(move.to()).unreachableMillis() > PREPARE_UNREACHABLE_MILLIS;
     }
 
-    private static boolean switched(PlacementSnapshot sight, SeatMove move) {
-        Set<String> members = sight.membersOf(move.segment());
+    private static boolean isSwitched(PlacementSnapshot snapshot, SeatMove move) {
+        Set<String> members = snapshot.membersOf(move.segment());
         return members != null
-                && members.equals(Set.copyOf(sight.seats(move.segment())))
-                && (move.shrinks() || sight.serves(move.to(), move.segment()));
+                && members.equals(Set.copyOf(snapshot.assignedNodes(move.segment())))
+                && (move.shrinks() || snapshot.serves(move.to(), move.segment()));
     }
 
     /**
      * Returns whether the destination is lost. The move must then end, so that the replica can be assigned to another
      * node.
      */
-    private boolean stranded(PlacementSnapshot sight, SeatMove move) {
+    private boolean isDestinationLost(PlacementSnapshot snapshot, SeatMove move) {
         return !move.shrinks()
-                && (sight.standing(move.to()) == NodeStanding.REMOVED || wantedSeats.silentTooLong(sight, move.to()));
+                && (snapshot.membershipState(move.to()) == NodeStanding.REMOVED
+                        || targetPlacement.isUnreachableTooLong(snapshot, move.to()));
     }
 
     /** Returns whether the destination is no longer active, or is excluded because no Raft group could add it. */
-    private static boolean unwanted(PlacementSnapshot sight, SeatMove move) {
+    private static boolean isDestinationExcluded(PlacementSnapshot snapshot, SeatMove move) {
         return !move.shrinks()
-                && (sight.standing(move.to()) != NodeStanding.ACTIVE
-                        || sight.shutOut().contains(move.to()));
+                && (snapshot.membershipState(move.to()) != NodeStanding.ACTIVE
+                        || snapshot.excluded().contains(move.to()));
     }
 
     /** Returns whether the Raft configuration still lacks the destination and still contains the source. */
-    private static boolean isUnchanged(PlacementSnapshot sight, SeatMove move) {
-        Set<String> members = sight.membersOf(move.segment());
+    private static boolean isUnchanged(PlacementSnapshot snapshot, SeatMove move) {
+        Set<String> members = snapshot.membersOf(move.segment());
         return members != null
                 && !members.contains(move.to())
                 && (move.from().isEmpty() || members.contains(move.from()));
     }
 
     /** An unreachable source is not waited for: it removes its replica when it returns. */
-    private static boolean retired(PlacementSnapshot sight, SeatMove move) {
-        PlacementSnapshot.NodeSight from = sight.node(move.from());
+    private static boolean isSourceRetired(PlacementSnapshot snapshot, SeatMove move) {
+        PlacementSnapshot.NodeView from = snapshot.node(move.from());
         return !from.up() || !from.hosted().contains(move.segment());
     }
 
-    private static @Nullable RosterCommand mark(PlacementSnapshot sight, String node) {
-        NodeStanding standing = sight.standing(node);
-        if (standing == NodeStanding.JOINING && isLevel(sight, node)) {
-            return new MarkNode(node, standing, NodeStanding.ACTIVE);
+    private static @Nullable RosterCommand membershipChange(PlacementSnapshot snapshot, String node) {
+        NodeStanding state = snapshot.membershipState(node);
+        if (state == NodeStanding.JOINING && isCaughtUp(snapshot, node)) {
+            return new MarkNode(node, state, NodeStanding.ACTIVE);
         }
-        return standing.departs() && isGone(sight, node) ? new MarkNode(node, standing, null) : null;
+        return state.departs() && hasDeparted(snapshot, node) ? new MarkNode(node, state, null) : null;
     }
 
-    private static boolean isLevel(PlacementSnapshot sight, String node) {
-        PlacementSnapshot.NodeSight seen = sight.node(node);
-        return seen.up()
-                && sight.segments().allMatch(segment -> {
-                    Long here = seen.copies().get(segment);
-                    long best = sight.nodes().values().stream()
-                            .mapToLong(other -> other.copies().getOrDefault(segment, 0L))
+    private static boolean isCaughtUp(PlacementSnapshot snapshot, String node) {
+        PlacementSnapshot.NodeView view = snapshot.node(node);
+        return view.up()
+                && snapshot.segments().allMatch(segment -> {
+                    Long seq = view.replicaSeqs().get(segment);
+                    long highestSeq = snapshot.nodes().values().stream()
+                            .mapToLong(other -> other.replicaSeqs().getOrDefault(segment, 0L))
                             .max()
                             .orElse(0);
-                    return here != null && best - here <= LEVEL_LAG;
+                    return seq != null && highestSeq - seq <= MAX_CAUGHT_UP_LAG;
                 });
     }
 
-    private static boolean isGone(PlacementSnapshot sight, String node) {
-        boolean seated = sight.segments().anyMatch(segment -> {
-            Set<String> members = sight.membersOf(segment);
+    private static boolean hasDeparted(PlacementSnapshot snapshot, String node) {
+        boolean hasReplicas = snapshot.segments().anyMatch(segment -> {
+            Set<String> members = snapshot.membersOf(segment);
             if (members == null) { // a leaderless single-replica segment on another node must not delay this one
-                return !sight.plan().isLone(segment) || sight.seats(segment).contains(node);
+                return !snapshot.plan().isLone(segment)
+                        || snapshot.assignedNodes(segment).contains(node);
             }
-            return sight.seats(segment).contains(node) || members.contains(node);
+            return snapshot.assignedNodes(segment).contains(node) || members.contains(node);
         });
-        boolean moves = sight.changes().moves().stream().anyMatch(move -> move.concerns(node));
-        boolean leftovers = sight.standing(node) == NodeStanding.LEAVING
-                && sight.node(node).up()
-                && !sight.node(node).hosted().isEmpty();
-        return !seated && !moves && !leftovers;
+        boolean moves = snapshot.changes().moves().stream().anyMatch(move -> move.concerns(node));
+        boolean stillHostsGroups = snapshot.membershipState(node) == NodeStanding.LEAVING
+                && snapshot.node(node).up()
+                && !snapshot.node(node).hosted().isEmpty();
+        return !hasReplicas && !moves && !stillHostsGroups;
     }
 }

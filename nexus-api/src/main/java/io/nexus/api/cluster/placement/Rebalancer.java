@@ -37,21 +37,21 @@ import org.slf4j.LoggerFactory;
  */
 public final class Rebalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
-    private static final long LOOK_MILLIS = 250;
-    private static final long SUBMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_INTERVAL_MILLIS = 250;
+    private static final long SUBMIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Ports ports;
-    private final TargetPlacement wanted;
+    private final Dependencies dependencies;
+    private final TargetPlacement targetPlacement;
     private final ProgressEvaluator progress;
-    private final MoveSelector nextMove;
+    private final MoveSelector moveSelector;
     private final PlacementMetrics metrics;
     private final ScheduledExecutorService thread =
             Threads.daemons("nexus-placement").scheduler();
     private @Nullable PlacementObserver observer;
-    private volatile Degradation degraded = Degradation.NOTHING;
-    private volatile boolean waiting;
-    private volatile long notBefore;
+    private volatile Degradation degraded = Degradation.NONE;
+    private volatile boolean commandInFlight;
+    private volatile long notBeforeNanos;
 
     /**
      * The other components that the rebalancer uses.
@@ -59,7 +59,7 @@ public final class Rebalancer implements AutoCloseable {
      * @param router submits commands to the meta group
      * @param ids generates command ids
      */
-    public record Ports(
+    public record Dependencies(
             LocalState self,
             ClusterView view,
             PeerReports reports,
@@ -67,25 +67,25 @@ public final class Rebalancer implements AutoCloseable {
             LongSupplier ids,
             PlacementMetrics metrics) {}
 
-    public Rebalancer(Ports ports, PlacementSettings settings) {
-        this.ports = ports;
-        this.metrics = ports.metrics;
-        this.wanted = new TargetPlacement(settings);
-        this.progress = new ProgressEvaluator(wanted);
-        this.nextMove = new MoveSelector(wanted);
-        this.notBefore = System.nanoTime();
-        metrics.moves(() -> ports.view.changes().moves().size());
+    public Rebalancer(Dependencies dependencies, PlacementSettings settings) {
+        this.dependencies = dependencies;
+        this.metrics = dependencies.metrics;
+        this.targetPlacement = new TargetPlacement(settings);
+        this.progress = new ProgressEvaluator(targetPlacement);
+        this.moveSelector = new MoveSelector(targetPlacement);
+        this.notBeforeNanos = System.nanoTime();
+        metrics.moves(() -> dependencies.view.changes().moves().size());
         metrics.degraded(() -> degraded.segments().size());
     }
 
     public void start() {
         observer = new PlacementObserver(
-                ports.self,
-                ports.view,
-                ports.reports,
-                new PlacementBackoff(wanted.settings().rebalanceDelay()));
-        ScheduledFuture<?> unused =
-                thread.scheduleWithFixedDelay(this::guardedLook, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                dependencies.self,
+                dependencies.view,
+                dependencies.reports,
+                new PlacementBackoff(targetPlacement.settings().rebalanceDelay()));
+        ScheduledFuture<?> unused = thread.scheduleWithFixedDelay(
+                this::pollAndLogFailure, POLL_INTERVAL_MILLIS, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the under-replicated and unavailable segments as of the latest evaluation. */
@@ -99,54 +99,54 @@ public final class Rebalancer implements AutoCloseable {
         thread.shutdownNow();
     }
 
-    private void guardedLook() {
+    private void pollAndLogFailure() {
         try {
-            look();
+            poll();
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("Placement evaluation failed and will be retried");
         }
     }
 
-    private void look() {
-        PlacementObserver looking = observer;
-        if (looking == null) {
+    private void poll() {
+        PlacementObserver currentObserver = observer;
+        if (currentObserver == null) {
             return;
         }
-        PlacementSnapshot sight = looking.look();
-        degraded = Degradation.of(sight, wanted);
-        boolean leads = ports.self.groups().group(META_SEGMENT).leaderReady();
+        PlacementSnapshot snapshot = currentObserver.snapshot();
+        degraded = Degradation.of(snapshot, targetPlacement);
+        boolean leads = dependencies.self.groups().group(META_SEGMENT).leaderReady();
         if (!leads
-                || waiting
-                || System.nanoTime() - notBefore < 0
-                || !sight.plan().names(ports.self.selfId())) {
+                || commandInFlight
+                || System.nanoTime() - notBeforeNanos < 0
+                || !snapshot.plan().names(dependencies.self.selfId())) {
             return;
         }
-        Optional<RosterCommand> next = progress.next(sight);
-        next = next.isPresent() ? next : nextMove.choose(sight);
-        next.ifPresent(command -> propose(sight.changes(), command));
+        Optional<RosterCommand> next = progress.next(snapshot);
+        next = next.isPresent() ? next : moveSelector.choose(snapshot);
+        next.ifPresent(command -> propose(snapshot.changes(), command));
     }
 
     private void propose(ClusterChanges before, RosterCommand command) {
-        waiting = true;
+        commandInFlight = true;
         LOG.atInfo().addKeyValue("what", command).log("Proposing a placement command");
-        CompletableFuture<CommandResult> decision =
-                ports.router.submit(META_SEGMENT, ports.ids.getAsLong(), command, System.nanoTime() + SUBMIT_NANOS);
-        CompletableFuture<CommandResult> unused = decision.whenComplete((decided, failure) -> {
-            if (failure != null || decided.outcome() instanceof Outcome.Rejected) {
+        CompletableFuture<CommandResult> submitted = dependencies.router.submit(
+                META_SEGMENT, dependencies.ids.getAsLong(), command, System.nanoTime() + SUBMIT_TIMEOUT_NANOS);
+        CompletableFuture<CommandResult> unused = submitted.whenComplete((result, failure) -> {
+            if (failure != null || result.outcome() instanceof Outcome.Rejected) {
                 metrics.refused();
-                notBefore = System.nanoTime() + PAUSE_NANOS;
+                notBeforeNanos = System.nanoTime() + RETRY_DELAY_NANOS;
                 LOG.atInfo()
                         .addKeyValue("what", command)
-                        .addKeyValue("why", failure == null ? decided.outcome() : failure)
+                        .addKeyValue("why", failure == null ? result.outcome() : failure)
                         .log("Placement command failed; pausing before the next proposal");
             } else {
-                count(before, command);
+                countEndedMove(before, command);
             }
-            waiting = false;
+            commandInFlight = false;
         });
     }
 
-    private void count(ClusterChanges before, RosterCommand command) {
+    private void countEndedMove(ClusterChanges before, RosterCommand command) {
         if (command instanceof AdvanceMove advance) {
             SeatMove move = before.move(advance.moveId());
             boolean last = advance.giveUp() || (move != null && move.isLast());
@@ -158,6 +158,6 @@ public final class Rebalancer implements AutoCloseable {
 
     /** Returns the status warnings of {@link #degraded}. */
     public List<String> warnings() {
-        return degraded.sentences();
+        return degraded.warnings();
     }
 }

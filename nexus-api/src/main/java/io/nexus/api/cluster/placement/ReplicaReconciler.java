@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Safety.</b> A Raft group that was created on this node and then lost is never recreated. An empty replica under
  * the old node id would have forgotten its votes and the entries that it acknowledged. The operator must empty the data
  * directory instead, and the node returns with a new id. A local group is removed only if the topology is known to be
- * recent and the group's leader reports that this node is not in its configuration. {@link #metaLeftover} describes the
+ * recent and the group's leader reports that this node is not in its configuration. {@link #removeObsoleteMetaReplica} describes the
  * one exception.
  *
  * <p>Threads: reconciliation runs on the disk thread and may block. {@link #problems} and {@link #warnings} may be
@@ -49,58 +49,58 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaReconciler {
     private static final Logger log = LoggerFactory.getLogger(ReplicaReconciler.class);
-    private static final long PLAN_FRESH_MILLIS = 5_000;
-    private static final long SUBMIT_SECONDS = 5;
-    private static final long OPERATION_MINUTES = 5;
-    private static final long LEFTOVER_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_TOPOLOGY_STALENESS_MILLIS = 5_000;
+    private static final long SUBMIT_TIMEOUT_SECONDS = 5;
+    private static final long OPERATION_TIMEOUT_MINUTES = 5;
+    private static final long OBSOLETE_META_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final LocalState self;
     private final NodeIdentity identity;
-    private final TopologyTracker layout;
-    private final Neighbours neighbours;
+    private final TopologyTracker topology;
+    private final HeartbeatState heartbeats;
     private final RaftGroupControl control;
     private final CommandRouter router;
-    private final ConfigurationChangePlanner members;
+    private final ConfigurationChangePlanner changePlanner;
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
-    private volatile long notBefore;
+    private volatile long notBeforeNanos;
     private long freshVersion;
-    private long leftoverSince;
+    private long metaObsoleteSinceNanos;
     private volatile List<String> problems = List.of();
-    private volatile String failed = "";
-    private volatile String failedForOthers = "";
-    private int turn;
+    private volatile String localFailure = "";
+    private volatile String reconfigurationFailure = "";
+    private int nextSegment;
 
     /** The components that hold the results of heartbeats. */
-    public record Neighbours(FailureDetector watch, FreshnessTracker freshness) {}
+    public record HeartbeatState(FailureDetector failureDetector, FreshnessTracker freshness) {}
 
     public ReplicaReconciler(
             LocalState self,
             NodeIdentity identity,
-            TopologyTracker layout,
-            Neighbours neighbours,
+            TopologyTracker topology,
+            HeartbeatState heartbeats,
             RaftGroupControl control,
             CommandRouter router) {
         this.self = self;
         this.identity = identity;
-        this.layout = layout;
-        this.neighbours = neighbours;
+        this.topology = topology;
+        this.heartbeats = heartbeats;
         this.control = control;
         this.router = router;
-        this.members = new ConfigurationChangePlanner(self, neighbours.watch, control);
-        this.notBefore = self.nanos().getAsLong();
-        this.leftoverSince = notBefore;
+        this.changePlanner = new ConfigurationChangePlanner(self, heartbeats.failureDetector, control);
+        this.notBeforeNanos = self.nanos().getAsLong();
+        this.metaObsoleteSinceNanos = notBeforeNanos;
     }
 
     /** Returns the reasons why this node is not ready, for the operator. */
     public List<String> problems() {
-        return Stream.concat(problems.stream(), Stream.of(failed).filter(text -> !text.isEmpty()))
+        return Stream.concat(problems.stream(), Stream.of(localFailure).filter(text -> !text.isEmpty()))
                 .toList();
     }
 
     /** Returns the latest failure to reconfigure a group that this node leads. It does not affect readiness. */
     public List<String> warnings() {
-        return Stream.of(failedForOthers).filter(text -> !text.isEmpty()).toList();
+        return Stream.of(reconfigurationFailure).filter(text -> !text.isEmpty()).toList();
     }
 
     /**
@@ -108,8 +108,8 @@ public final class ReplicaReconciler {
      * enters a running cluster creates empty replicas. At bootstrap, the groups get the configuration of the initial
      * topology even if a newer one is known, because all replicas must start with the same configuration.
      */
-    public CompletableFuture<Void> establish(Executor disk) {
-        return CompletableFuture.runAsync(layout::refresh, disk).thenCompose(read -> createAll(disk));
+    public CompletableFuture<Void> createInitialGroups(Executor disk) {
+        return CompletableFuture.runAsync(topology::refresh, disk).thenCompose(read -> createAll(disk));
     }
 
     private CompletableFuture<Void> createAll(Executor disk) {
@@ -119,18 +119,20 @@ public final class ReplicaReconciler {
         }
         ClusterPlan plan = identity.requirePlan();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-        ReplicaAssignments seats = seats(plan);
-        for (int segment : seats.mine()) {
+        ReplicaAssignments assignments = assignments(plan);
+        for (int segment : assignments.localSegments()) {
             all = all.thenCompose(done -> stage == BootstrapStage.FORMING
-                    ? control.createGroup(segment, seats.members(segment))
+                    ? control.createGroup(segment, assignments.members(segment))
                     : control.createEmpty(segment));
         }
         return all.thenRunAsync(
                 () -> {
-                    identity.keepGroups(seats.mine());
-                    identity.founded();
-                    identity.keep(layout.current());
-                    log.atInfo().addKeyValue("groups", seats.mine()).log("Created the Raft groups of this node");
+                    identity.storeGroups(assignments.localSegments());
+                    identity.markGroupsCreated();
+                    identity.storeTopology(topology.current());
+                    log.atInfo()
+                            .addKeyValue("groups", assignments.localSegments())
+                            .log("Created the Raft groups of this node");
                 },
                 disk);
     }
@@ -138,36 +140,36 @@ public final class ReplicaReconciler {
     /**
      * Starts the next operation if one is needed and none is running. Called a few times a second on the disk thread.
      */
-    public void look() {
-        layout.refresh();
-        boolean rests = self.nanos().getAsLong() - notBefore < 0;
-        if (!running.isDone() || rests || identity.stage() != BootstrapStage.FOUNDED) {
+    public void reconcile() {
+        topology.refresh();
+        boolean backingOff = self.nanos().getAsLong() - notBeforeNanos < 0;
+        if (!running.isDone() || backingOff || identity.stage() != BootstrapStage.FOUNDED) {
             return;
         }
-        TopologyTracker.Moment moment = layout.moment();
-        ClusterPlan plan = moment.plan();
+        TopologyTracker.Snapshot snapshot = topology.snapshot();
+        ClusterPlan plan = snapshot.plan();
         if (!plan.names(self.selfId())) {
-            problems = List.of(outcast("topology version " + plan.version()));
+            problems = List.of(notAMemberProblem("topology version " + plan.version()));
             return;
         }
         boolean fresh = isFresh(plan);
-        problems = Stream.concat(lostGroups(moment, fresh).stream(), refusals(plan).stream())
+        problems = Stream.concat(lostGroups(snapshot, fresh).stream(), removalReportedByPeers(plan).stream())
                 .toList();
-        ReplicaOperation next = record(plan);
-        next = next == null ? missingSeat(moment) : next;
-        next = next == null ? memberChange(plan) : next;
-        next = next == null && fresh ? surplusGroup(moment) : next;
-        next = next == null ? metaLeftover() : next;
+        ReplicaOperation next = recordInitialTopology(plan);
+        next = next == null ? createMissingReplica(snapshot) : next;
+        next = next == null ? nextConfigurationChange(plan) : next;
+        next = next == null && fresh ? removeUnassignedReplica(snapshot) : next;
+        next = next == null ? removeObsoleteMetaReplica() : next;
         if (next != null) {
             run(next);
         } else {
-            failed = "";
-            failedForOthers = "";
+            localFailure = "";
+            reconfigurationFailure = "";
         }
     }
 
-    private static String outcast(String because) {
-        return "this node is no longer a cluster member (" + because
+    private static String notAMemberProblem(String evidence) {
+        return "this node is no longer a cluster member (" + evidence
                 + "): it left, was removed, or was replaced at its address. Stop it, and empty its data"
                 + " directory before it joins again";
     }
@@ -177,17 +179,17 @@ public final class ReplicaReconciler {
      * its heartbeats. A refusal counts only if the peer's topology is newer; a peer with an older one may not know this
      * node yet.
      */
-    private List<String> refusals(ClusterPlan plan) {
-        return neighbours.watch.troubles().stream()
-                .filter(trouble -> HeartbeatResponder.outcastBy(trouble) > plan.version())
+    private List<String> removalReportedByPeers(ClusterPlan plan) {
+        return heartbeats.failureDetector.failures().stream()
+                .filter(failure -> HeartbeatResponder.excludingTopologyVersion(failure) > plan.version())
                 .limit(1)
-                .map(ReplicaReconciler::outcast)
+                .map(ReplicaReconciler::notAMemberProblem)
                 .toList();
     }
 
     /** The first task of the meta group's leader is to record the initial topology in the log. */
-    private @Nullable ReplicaOperation record(ClusterPlan plan) {
-        if (!self.groups().group(META_SEGMENT).leaderReady() || layout.recorded()) {
+    private @Nullable ReplicaOperation recordInitialTopology(ClusterPlan plan) {
+        if (!self.groups().group(META_SEGMENT).leaderReady() || topology.isRecorded()) {
             return null;
         }
         return new ReplicaOperation(
@@ -197,20 +199,20 @@ public final class ReplicaReconciler {
                                 META_SEGMENT,
                                 ReplicaAssignments.commandId("found " + plan.clusterId()),
                                 new Command.FoundCluster(plan),
-                                System.nanoTime() + TimeUnit.SECONDS.toNanos(SUBMIT_SECONDS))
+                                System.nanoTime() + TimeUnit.SECONDS.toNanos(SUBMIT_TIMEOUT_SECONDS))
                         .thenAccept(ReplicaReconciler::requireAccepted));
     }
 
-    private static void requireAccepted(CommandResult decided) {
-        if (decided.outcome() instanceof Outcome.Rejected rejected) {
+    private static void requireAccepted(CommandResult result) {
+        if (result.outcome() instanceof Outcome.Rejected rejected) {
             throw new IllegalStateException(rejected.detail());
         }
     }
 
-    private @Nullable ReplicaOperation missingSeat(TopologyTracker.Moment moment) {
+    private @Nullable ReplicaOperation createMissingReplica(TopologyTracker.Snapshot snapshot) {
         Set<Integer> created = new TreeSet<>(identity.groups());
-        created.removeAll(promised(moment));
-        return wanted(moment).stream()
+        created.removeAll(incomingSegments(snapshot));
+        return expectedSegments(snapshot).stream()
                 .filter(segment -> !hosted(segment) && !created.contains(segment))
                 .findFirst()
                 .map(segment ->
@@ -219,23 +221,23 @@ public final class ReplicaReconciler {
     }
 
     /** Visits the groups round-robin, so that a change that keeps failing does not starve the others. */
-    private @Nullable ReplicaOperation memberChange(ClusterPlan plan) {
+    private @Nullable ReplicaOperation nextConfigurationChange(ClusterPlan plan) {
         ReplicaOperation next = plan.groups()
-                .mapToObj(group -> self.groups().group((turn + group) % plan.groupCount()))
+                .mapToObj(group -> self.groups().group((nextSegment + group) % plan.groupCount()))
                 .filter(GroupState::leaderReady)
-                .map(state -> members.next(plan, state))
+                .map(state -> changePlanner.next(plan, state))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
-        turn = next == null ? 0 : next.segment() + 1;
+        nextSegment = next == null ? 0 : next.segment() + 1;
         return next;
     }
 
-    private @Nullable ReplicaOperation surplusGroup(TopologyTracker.Moment moment) {
-        Set<Integer> seats = wanted(moment);
-        return moment.plan()
+    private @Nullable ReplicaOperation removeUnassignedReplica(TopologyTracker.Snapshot snapshot) {
+        Set<Integer> expected = expectedSegments(snapshot);
+        return snapshot.plan()
                 .groups()
-                .filter(segment -> !seats.contains(segment) && hosted(segment) && leaderSaysUnseated(segment))
+                .filter(segment -> !expected.contains(segment) && hosted(segment) && isExcludedByLeader(segment))
                 .mapToObj(segment -> new ReplicaOperation(
                         "remove an unassigned replica",
                         segment,
@@ -246,9 +248,9 @@ public final class ReplicaReconciler {
 
     /** Records that the group was removed on purpose, so that the segment can be assigned to this node again. */
     private void forget(int segment) {
-        Set<Integer> kept = new TreeSet<>(identity.groups());
-        kept.remove(segment);
-        identity.keepGroups(kept);
+        Set<Integer> recorded = new TreeSet<>(identity.groups());
+        recorded.remove(segment);
+        identity.storeGroups(recorded);
     }
 
     /**
@@ -258,17 +260,17 @@ public final class ReplicaReconciler {
      * is not assigned a replica of a group that it still runs. The group stays recorded as lost until the newer
      * topology arrives.
      */
-    private @Nullable ReplicaOperation metaLeftover() {
+    private @Nullable ReplicaOperation removeObsoleteMetaReplica() {
         GroupState meta = self.groups().group(META_SEGMENT);
-        boolean leftover = meta.hosted()
+        boolean obsolete = meta.hosted()
                 && (meta.leaderId() == null || meta.condition() == Condition.STOPPED)
                 && meta.members().contains(self.selfId())
-                && leaderSaysUnseated(META_SEGMENT);
+                && isExcludedByLeader(META_SEGMENT);
         long now = self.nanos().getAsLong();
-        if (!leftover) {
-            leftoverSince = now;
+        if (!obsolete) {
+            metaObsoleteSinceNanos = now;
         }
-        return now - leftoverSince < LEFTOVER_NANOS
+        return now - metaObsoleteSinceNanos < OBSOLETE_META_DELAY_NANOS
                 ? null
                 : new ReplicaOperation(
                         "remove an obsolete replica of the meta group",
@@ -276,46 +278,48 @@ public final class ReplicaReconciler {
                         () -> control.removeGroup(META_SEGMENT));
     }
 
-    private boolean leaderSaysUnseated(int segment) {
+    private boolean isExcludedByLeader(int segment) {
         long term = self.groups().group(segment).term();
-        return neighbours.watch.reports().stream()
-                .filter(report -> neighbours.watch.liveness(report.nodeId()).state() == State.UP)
-                .map(report -> report.led().get(segment))
-                .anyMatch(led -> led != null && led.term() >= term && !led.seated());
+        return heartbeats.failureDetector.reports().stream()
+                .filter(report ->
+                        heartbeats.failureDetector.liveness(report.nodeId()).state() == State.UP)
+                .map(report -> report.leaderships().get(segment))
+                .anyMatch(leadership ->
+                        leadership != null && leadership.term() >= term && !leadership.includesLocalNode());
     }
 
     private void run(ReplicaOperation operation) {
-        log.atInfo().addKeyValue("segment", operation.segment()).log("Starting to {}", operation.what());
+        log.atInfo().addKeyValue("segment", operation.segment()).log("Starting to {}", operation.description());
         CompletableFuture<?> started;
         try {
             started = operation.start().get();
         } catch (RuntimeException e) {
             started = CompletableFuture.failedFuture(e);
         }
-        running = started.orTimeout(OPERATION_MINUTES, TimeUnit.MINUTES).handle((done, failure) -> {
-            notBefore = self.nanos().getAsLong() + (failure == null ? 0 : RETRY_NANOS);
+        running = started.orTimeout(OPERATION_TIMEOUT_MINUTES, TimeUnit.MINUTES).handle((done, failure) -> {
+            notBeforeNanos = self.nanos().getAsLong() + (failure == null ? 0 : RETRY_DELAY_NANOS);
             String text = failure == null
                     ? ""
-                    : "could not " + operation.what() + " (segment " + operation.segment() + "): "
+                    : "could not " + operation.description() + " (segment " + operation.segment() + "): "
                             + RpcFailureText.text(failure);
-            failed = operation.isOfOthers() ? "" : text;
-            failedForOthers = operation.isOfOthers() ? text : "";
+            localFailure = operation.isReconfiguration() ? "" : text;
+            reconfigurationFailure = operation.isReconfiguration() ? text : "";
             return done;
         });
     }
 
     /** Records the Raft groups that run on this node, and reports those that were created here but no longer run. */
-    private List<String> lostGroups(TopologyTracker.Moment moment, boolean fresh) {
-        Set<Integer> seats = wanted(moment);
-        Set<Integer> kept = new TreeSet<>(identity.groups());
-        moment.plan().groups().filter(this::hosted).forEach(kept::add);
+    private List<String> lostGroups(TopologyTracker.Snapshot snapshot, boolean fresh) {
+        Set<Integer> expected = expectedSegments(snapshot);
+        Set<Integer> recorded = new TreeSet<>(identity.groups());
+        snapshot.plan().groups().filter(this::hosted).forEach(recorded::add);
         if (fresh) {
-            kept.removeIf(segment -> !hosted(segment) && !seats.contains(segment));
+            recorded.removeIf(segment -> !hosted(segment) && !expected.contains(segment));
         }
-        identity.keepGroups(kept);
-        Set<Integer> promised = promised(moment);
-        List<Integer> lost = kept.stream()
-                .filter(segment -> !hosted(segment) && !promised.contains(segment))
+        identity.storeGroups(recorded);
+        Set<Integer> incoming = incomingSegments(snapshot);
+        List<Integer> lost = recorded.stream()
+                .filter(segment -> !hosted(segment) && !incoming.contains(segment))
                 .toList();
         return lost.isEmpty()
                 ? List.of()
@@ -329,33 +333,33 @@ public final class ReplicaReconciler {
      * one.
      */
     private boolean isFresh(ClusterPlan plan) {
-        long staleness = neighbours.freshness.stalenessMillis(META_SEGMENT);
-        boolean now = layout.recorded() && staleness >= 0 && staleness <= PLAN_FRESH_MILLIS;
-        boolean twice = now && freshVersion == plan.version();
-        freshVersion = now ? plan.version() : 0;
-        return twice;
+        long staleness = heartbeats.freshness.stalenessMillis(META_SEGMENT);
+        boolean freshNow = topology.isRecorded() && staleness >= 0 && staleness <= MAX_TOPOLOGY_STALENESS_MILLIS;
+        boolean freshTwice = freshNow && freshVersion == plan.version();
+        freshVersion = freshNow ? plan.version() : 0;
+        return freshTwice;
     }
 
     /** Returns the segments that are assigned to this node or are being moved to it. */
-    private Set<Integer> wanted(TopologyTracker.Moment moment) {
-        Set<Integer> wanted = new TreeSet<>(seats(moment.plan()).mine());
-        wanted.addAll(promised(moment));
-        return wanted;
+    private Set<Integer> expectedSegments(TopologyTracker.Snapshot snapshot) {
+        Set<Integer> expected = new TreeSet<>(assignments(snapshot.plan()).localSegments());
+        expected.addAll(incomingSegments(snapshot));
+        return expected;
     }
 
     /**
      * Returns the segments that are being moved to this node and are not assigned to it yet. An earlier replica of such
      * a segment on this node is obsolete, not lost: it was reassigned, or the segment was recovered without this node.
      */
-    private Set<Integer> promised(TopologyTracker.Moment moment) {
-        return moment.changes().moves().stream()
+    private Set<Integer> incomingSegments(TopologyTracker.Snapshot snapshot) {
+        return snapshot.changes().moves().stream()
                 .filter(move -> move.to().equals(self.selfId()))
                 .map(SeatMove::segment)
-                .filter(segment -> !moment.plan().seats().get(segment).contains(self.selfId()))
+                .filter(segment -> !snapshot.plan().seats().get(segment).contains(self.selfId()))
                 .collect(Collectors.toSet());
     }
 
-    private ReplicaAssignments seats(ClusterPlan plan) {
+    private ReplicaAssignments assignments(ClusterPlan plan) {
         return new ReplicaAssignments(plan, self.selfId());
     }
 

@@ -18,38 +18,39 @@ final class SingleReplicaPlacement {
     /**
      * Appends the targets of the single-replica segments.
      *
-     * @param ring the target assignments of the meta group and of the segments on the hash ring
+     * @param ringAssignments the target assignments of the meta group and of the segments on the hash ring
      */
-    static List<List<String>> addTo(List<List<String>> ring, PlacementSnapshot sight) {
-        if (sight.plan().groupCount() == ring.size()) {
-            return ring;
+    static List<List<String>> addTo(List<List<String>> ringAssignments, PlacementSnapshot snapshot) {
+        if (snapshot.plan().groupCount() == ringAssignments.size()) {
+            return ringAssignments;
         }
-        List<List<String>> all = new ArrayList<>(ring);
-        for (int segment = ring.size(); segment < sight.plan().groupCount(); segment++) {
-            all.add(wanted(sight, segment));
+        List<List<String>> all = new ArrayList<>(ringAssignments);
+        for (int segment = ringAssignments.size(); segment < snapshot.plan().groupCount(); segment++) {
+            all.add(targetOf(snapshot, segment));
         }
         return all;
     }
 
-    private static List<String> wanted(PlacementSnapshot sight, int segment) {
-        List<String> seats = sight.seats(segment);
-        boolean stays = seats.stream()
-                .allMatch(node -> sight.standing(node) == NodeStanding.ACTIVE || !sight.serves(node, segment));
+    private static List<String> targetOf(PlacementSnapshot snapshot, int segment) {
+        List<String> assigned = snapshot.assignedNodes(segment);
+        boolean stays = assigned.stream()
+                .allMatch(node ->
+                        snapshot.membershipState(node) == NodeStanding.ACTIVE || !snapshot.serves(node, segment));
         if (stays) {
-            return seats;
+            return assigned;
         }
-        Optional<String> heir = sight.plan().nodes().stream()
+        Optional<String> destination = snapshot.plan().nodes().stream()
                 .map(NodeEntry::nodeId)
-                .filter(node -> sight.canTake(node, segment))
-                .min(Comparator.comparing((String node) -> seatsOf(sight, node))
+                .filter(node -> snapshot.canHost(node, segment))
+                .min(Comparator.comparing((String node) -> singleReplicaCount(snapshot, node))
                         .thenComparing(Comparator.naturalOrder()));
-        return heir.map(List::of).orElse(seats);
+        return destination.map(List::of).orElse(assigned);
     }
 
-    private static long seatsOf(PlacementSnapshot sight, String node) {
-        return sight.segments()
-                .filter(segment ->
-                        sight.plan().isLone(segment) && sight.seats(segment).contains(node))
+    private static long singleReplicaCount(PlacementSnapshot snapshot, String node) {
+        return snapshot.segments()
+                .filter(segment -> snapshot.plan().isLone(segment)
+                        && snapshot.assignedNodes(segment).contains(node))
                 .count();
     }
 }

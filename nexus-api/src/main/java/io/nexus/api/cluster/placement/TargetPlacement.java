@@ -21,13 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class TargetPlacement {
     private final PlacementSettings settings;
-    private @Nullable Answer last;
+    private @Nullable CachedTarget cached;
 
     TargetPlacement(PlacementSettings settings) {
         this.settings = settings;
     }
 
-    private record Answer(ClusterPlan plan, List<String> staying, List<String> seated, List<List<String>> seats) {}
+    private record CachedTarget(
+            ClusterPlan compute, List<String> staying, List<String> eligible, List<List<String>> assignments) {}
 
     PlacementSettings settings() {
         return settings;
@@ -36,59 +37,60 @@ final class TargetPlacement {
     /**
      * Returns the target in the form of {@link ClusterPlan#seats}, or the current assignments if no node is eligible.
      */
-    List<List<String>> of(PlacementSnapshot sight) {
-        ClusterPlan plan = sight.plan();
+    List<List<String>> of(PlacementSnapshot snapshot) {
+        ClusterPlan plan = snapshot.plan();
         List<String> staying = plan.nodes().stream()
                 .map(NodeEntry::nodeId)
-                .filter(node -> sight.standing(node).keepsSeats())
+                .filter(node -> snapshot.membershipState(node).keepsSeats())
                 .toList();
         if (staying.isEmpty()) {
             return plan.seats();
         }
-        List<String> answering = staying.stream()
-                .filter(node -> !silentTooLong(sight, node))
-                .filter(node -> !sight.shutOut().contains(node)
-                        || plan.seats().stream().anyMatch(seats -> seats.contains(node)))
+        List<String> reachable = staying.stream()
+                .filter(node -> !isUnreachableTooLong(snapshot, node))
+                .filter(node -> !snapshot.excluded().contains(node)
+                        || plan.seats().stream().anyMatch(assignments -> assignments.contains(node)))
                 .toList();
-        boolean enough = answering.size() >= membersOf(staying.size());
-        List<String> seated = enough ? answering : staying;
-        Answer known = last;
-        if (known == null
-                || !known.plan.equals(plan)
-                || !known.staying.equals(staying)
-                || !known.seated.equals(seated)) {
-            known = new Answer(plan, staying, seated, plan(plan, staying, seated));
-            last = known;
+        boolean enough = reachable.size() >= replicaCount(staying.size());
+        List<String> eligible = enough ? reachable : staying;
+        CachedTarget target = cached;
+        if (target == null
+                || !target.compute.equals(plan)
+                || !target.staying.equals(staying)
+                || !target.eligible.equals(eligible)) {
+            target = new CachedTarget(plan, staying, eligible, compute(plan, staying, eligible));
+            cached = target;
         }
-        return SingleReplicaPlacement.addTo(known.seats, sight);
+        return SingleReplicaPlacement.addTo(target.assignments, snapshot);
     }
 
-    private List<List<String>> plan(ClusterPlan plan, List<String> staying, List<String> seated) {
-        HashRing ring = HashRing.of(plan.hashSeed(), plan.virtualNodes(), seated);
-        List<List<String>> wanted =
-                new ArrayList<>(RingPlanner.seats(ring, plan.segmentCount(), settings.members(), ofRing(plan)));
-        wanted.set(0, metaSeats(ring, plan.seats().get(0), staying));
-        return List.copyOf(wanted);
+    private List<List<String>> compute(ClusterPlan plan, List<String> staying, List<String> eligible) {
+        HashRing ring = HashRing.of(plan.hashSeed(), plan.virtualNodes(), eligible);
+        List<List<String>> assignments = new ArrayList<>(
+                RingPlanner.assign(ring, plan.segmentCount(), settings.replicationFactor(), ringAssignments(plan)));
+        assignments.set(0, metaAssignment(ring, plan.seats().get(0), staying));
+        return List.copyOf(assignments);
     }
 
-    private static List<List<String>> ofRing(ClusterPlan plan) {
+    private static List<List<String>> ringAssignments(ClusterPlan plan) {
         return plan.seats().subList(0, plan.segmentCount() + 1);
     }
 
-    boolean silentTooLong(PlacementSnapshot sight, String nodeId) {
-        return sight.node(nodeId).silentMillis() > settings.rebalanceDelay().toMillis();
+    boolean isUnreachableTooLong(PlacementSnapshot snapshot, String nodeId) {
+        return snapshot.node(nodeId).unreachableMillis()
+                > settings.rebalanceDelay().toMillis();
     }
 
     /** Returns the number of voting replicas per segment in a cluster of the given size. */
-    int membersOf(int nodes) {
-        return Math.min(settings.members(), nodes);
+    int replicaCount(int nodes) {
+        return Math.min(settings.replicationFactor(), nodes);
     }
 
     /** Returns the target voters of the meta group. An unreachable voter stays if no other node can replace it. */
-    private static List<String> metaSeats(HashRing ring, List<String> previous, List<String> staying) {
+    private static List<String> metaAssignment(HashRing ring, List<String> previous, List<String> staying) {
         int voters = RingPlanner.metaVoters(staying.size());
-        Set<String> seats = new LinkedHashSet<>(RingPlanner.metaSeats(ring, voters, previous));
-        previous.stream().filter(staying::contains).forEach(seats::add);
-        return List.copyOf(seats).subList(0, Math.min(voters, seats.size()));
+        Set<String> assignments = new LinkedHashSet<>(RingPlanner.assignMetaVoters(ring, voters, previous));
+        previous.stream().filter(staying::contains).forEach(assignments::add);
+        return List.copyOf(assignments).subList(0, Math.min(voters, assignments.size()));
     }
 }

@@ -56,12 +56,12 @@ public final class HashRing {
 
     /** Returns all nodes in the order of their first point clockwise from the position, inclusive. */
     public List<String> clockwiseFrom(long position) {
-        Set<String> met = new LinkedHashSet<>();
+        Set<String> visited = new LinkedHashSet<>();
         int start = firstAtOrAfter(position);
-        for (int i = 0; i < points.size() && met.size() < nodes.size(); i++) {
-            met.add(points.get((start + i) % points.size()).node());
+        for (int i = 0; i < points.size() && visited.size() < nodes.size(); i++) {
+            visited.add(points.get((start + i) % points.size()).node());
         }
-        return new ArrayList<>(met);
+        return new ArrayList<>(visited);
     }
 
     private int firstAtOrAfter(long position) {

@@ -16,7 +16,7 @@ final class MinCostAssignment {
      * The bonus for using a column that is below its floor. It exceeds the total cost of any solution, so floors take
      * priority.
      */
-    private static final long TOO_FEW = 1L << 44;
+    private static final long BELOW_FLOOR_BONUS = 1L << 44;
 
     private static final long INFINITE = Long.MAX_VALUE / 4;
 
@@ -43,13 +43,13 @@ final class MinCostAssignment {
      * @throws IllegalArgumentException if no assignment fits the capacities
      */
     static boolean[][] choose(long[][] cost, int columnsPerRow, int columnFloor, int columnCapacity) {
-        MinCostAssignment seats = new MinCostAssignment(cost, columnFloor, columnCapacity);
+        MinCostAssignment assignment = new MinCostAssignment(cost, columnFloor, columnCapacity);
         for (int round = 0; round < columnsPerRow; round++) {
             for (int row = 0; row < cost.length; row++) {
-                seats.addColumnTo(row);
+                assignment.addColumnTo(row);
             }
         }
-        return seats.chosen;
+        return assignment.chosen;
     }
 
     /**
@@ -118,10 +118,10 @@ final class MinCostAssignment {
         int best = -1;
         long bestCost = INFINITE;
         for (int column = 0; column < columnCost.length; column++) {
-            long whole = columnCost[column] - (columnUse[column] < columnFloor ? TOO_FEW : 0);
-            if (columnUse[column] < columnCapacity && columnCost[column] < INFINITE && whole < bestCost) {
+            long totalCost = columnCost[column] - (columnUse[column] < columnFloor ? BELOW_FLOOR_BONUS : 0);
+            if (columnUse[column] < columnCapacity && columnCost[column] < INFINITE && totalCost < bestCost) {
                 best = column;
-                bestCost = whole;
+                bestCost = totalCost;
             }
         }
         if (best < 0) {

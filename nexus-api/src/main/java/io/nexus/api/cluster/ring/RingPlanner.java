@@ -16,20 +16,20 @@ import java.util.stream.IntStream;
  */
 public final class RingPlanner {
     /** The default replication factor. */
-    public static final int MEMBERS = 3;
+    public static final int DEFAULT_REPLICATION_FACTOR = 3;
 
     /** The cost of moving a replica. It exceeds any distance along the ring, so minimizing moves takes priority. */
-    private static final long MOVE = 1L << 32;
+    private static final long MOVE_COST = 1L << 32;
 
     private final HashRing ring;
     private final int segmentCount;
-    private final int members;
+    private final int replicationFactor;
     private final List<List<String>> previous;
 
-    private RingPlanner(HashRing ring, int segmentCount, int members, List<List<String>> previous) {
+    private RingPlanner(HashRing ring, int segmentCount, int replicationFactor, List<List<String>> previous) {
         this.ring = ring;
         this.segmentCount = segmentCount;
-        this.members = Math.min(members, ring.nodes().size());
+        this.replicationFactor = Math.min(replicationFactor, ring.nodes().size());
         this.previous = previous;
     }
 
@@ -37,22 +37,23 @@ public final class RingPlanner {
      * Returns the assignments for a new cluster, indexed by segment (0 is the meta group). Each is a list of node ids
      * with the preferred leader first.
      *
-     * @param members the replication factor, which must be positive and is limited to the number of nodes
+     * @param replicationFactor the replication factor, which must be positive and is limited to the number of nodes
      */
-    public static List<List<String>> seats(HashRing ring, int segmentCount, int members) {
-        return seats(ring, segmentCount, members, List.of());
+    public static List<List<String>> assign(HashRing ring, int segmentCount, int replicationFactor) {
+        return assign(ring, segmentCount, replicationFactor, List.of());
     }
 
     /** Returns the assignments after a membership change. {@code previous} has the form of the result, or is empty. */
-    public static List<List<String>> seats(HashRing ring, int segmentCount, int members, List<List<String>> previous) {
-        if (members < 1) {
-            throw new IllegalArgumentException("the replication factor must be positive, but is " + members);
+    public static List<List<String>> assign(
+            HashRing ring, int segmentCount, int replicationFactor, List<List<String>> previous) {
+        if (replicationFactor < 1) {
+            throw new IllegalArgumentException("the replication factor must be positive, but is " + replicationFactor);
         }
         if (!previous.isEmpty() && previous.size() != segmentCount + 1) {
             throw new IllegalArgumentException("the previous assignments cover " + previous.size()
                     + " Raft groups, expected " + (segmentCount + 1));
         }
-        return new RingPlanner(ring, segmentCount, members, previous).plan();
+        return new RingPlanner(ring, segmentCount, replicationFactor, previous).plan();
     }
 
     /**
@@ -69,80 +70,84 @@ public final class RingPlanner {
      *
      * @param voters the desired number, limited to the number of nodes
      */
-    public static List<String> metaSeats(HashRing ring, int voters, List<String> previous) {
-        List<String> seats = new ArrayList<>(previous);
-        seats.retainAll(ring.nodes());
+    public static List<String> assignMetaVoters(HashRing ring, int voters, List<String> previous) {
+        List<String> assignments = new ArrayList<>(previous);
+        assignments.retainAll(ring.nodes());
         List<String> spare = ring.clockwiseFrom(0);
-        spare.removeAll(seats);
-        seats.addAll(spare);
-        return List.copyOf(seats.subList(0, Math.min(voters, seats.size())));
+        spare.removeAll(assignments);
+        assignments.addAll(spare);
+        return List.copyOf(assignments.subList(0, Math.min(voters, assignments.size())));
     }
 
     /** Returns the maximum number of voting replicas per node, not counting the meta group. */
-    public static int seatShare(int segmentCount, int members, int nodeCount) {
-        return ceilDiv(segmentCount * Math.min(members, nodeCount), nodeCount);
+    public static int maxReplicasPerNode(int segmentCount, int replicationFactor, int nodeCount) {
+        return ceilDiv(segmentCount * Math.min(replicationFactor, nodeCount), nodeCount);
     }
 
     /** Returns the maximum number of segments of which one node is the preferred leader. */
-    public static int ownerShare(int segmentCount, int nodeCount) {
+    public static int maxLeadersPerNode(int segmentCount, int nodeCount) {
         return ceilDiv(segmentCount, nodeCount);
     }
 
     private List<List<String>> plan() {
-        List<List<String>> walks = IntStream.rangeClosed(1, segmentCount)
+        List<List<String>> ringOrders = IntStream.rangeClosed(1, segmentCount)
                 .mapToObj(segment -> ring.clockwiseFrom(new SegmentArcs(segmentCount).start(segment)))
                 .toList();
         int nodes = ring.nodes().size();
-        boolean[][] seated = MinCostAssignment.choose(
-                memberCosts(walks), members, segmentCount * members / nodes, seatShare(segmentCount, members, nodes));
-        boolean[][] owners = MinCostAssignment.choose(
-                ownerCosts(walks, seated), 1, segmentCount / nodes, ownerShare(segmentCount, nodes));
-        List<List<String>> seats = new ArrayList<>();
-        seats.add(metaSeats(ring, metaVoters(ring.nodes().size()), before(0)));
+        boolean[][] assigned = MinCostAssignment.choose(
+                replicaCosts(ringOrders),
+                replicationFactor,
+                segmentCount * replicationFactor / nodes,
+                maxReplicasPerNode(segmentCount, replicationFactor, nodes));
+        boolean[][] leaders = MinCostAssignment.choose(
+                leaderCosts(ringOrders, assigned), 1, segmentCount / nodes, maxLeadersPerNode(segmentCount, nodes));
+        List<List<String>> assignments = new ArrayList<>();
+        assignments.add(assignMetaVoters(ring, metaVoters(ring.nodes().size()), previousNodes(0)));
         for (int row = 0; row < segmentCount; row++) {
-            seats.add(inOrder(walks.get(row), seated[row], owners[row]));
+            assignments.add(inOrder(ringOrders.get(row), assigned[row], leaders[row]));
         }
-        return List.copyOf(seats);
+        return List.copyOf(assignments);
     }
 
-    private long[][] memberCosts(List<List<String>> walks) {
+    private long[][] replicaCosts(List<List<String>> ringOrders) {
         long[][] costs = new long[segmentCount][ring.nodes().size()];
         for (int row = 0; row < segmentCount; row++) {
-            List<String> before = before(row + 1);
+            List<String> before = previousNodes(row + 1);
             for (int column = 0; column < costs[row].length; column++) {
                 String node = ring.nodes().get(column);
                 boolean moves = !previous.isEmpty() && !before.contains(node);
-                costs[row][column] = (moves ? MOVE : 0) + walks.get(row).indexOf(node);
+                costs[row][column] =
+                        (moves ? MOVE_COST : 0) + ringOrders.get(row).indexOf(node);
             }
         }
         return costs;
     }
 
-    private long[][] ownerCosts(List<List<String>> walks, boolean[][] seated) {
+    private long[][] leaderCosts(List<List<String>> ringOrders, boolean[][] assigned) {
         long[][] costs = new long[segmentCount][ring.nodes().size()];
         for (int row = 0; row < segmentCount; row++) {
-            List<String> before = before(row + 1);
+            List<String> before = previousNodes(row + 1);
             for (int column = 0; column < costs[row].length; column++) {
                 String node = ring.nodes().get(column);
                 boolean moves = !before.isEmpty() && !before.get(0).equals(node);
-                costs[row][column] = seated[row][column]
-                        ? (moves ? MOVE : 0) + walks.get(row).indexOf(node)
+                costs[row][column] = assigned[row][column]
+                        ? (moves ? MOVE_COST : 0) + ringOrders.get(row).indexOf(node)
                         : MinCostAssignment.FORBIDDEN;
             }
         }
         return costs;
     }
 
-    private List<String> before(int segment) {
+    private List<String> previousNodes(int segment) {
         return previous.isEmpty() ? List.of() : previous.get(segment);
     }
 
     /** Returns the preferred leader, followed by the other assigned nodes in ring order. */
-    private List<String> inOrder(List<String> walk, boolean[] seated, boolean[] owner) {
+    private List<String> inOrder(List<String> ringOrder, boolean[] assigned, boolean[] leader) {
         List<String> nodes = ring.nodes();
-        return walk.stream()
-                .filter(node -> seated[nodes.indexOf(node)])
-                .sorted(Comparator.comparing(node -> !owner[nodes.indexOf(node)]))
+        return ringOrder.stream()
+                .filter(node -> assigned[nodes.indexOf(node)])
+                .sorted(Comparator.comparing(node -> !leader[nodes.indexOf(node)]))
                 .toList();
     }
 

@@ -129,7 +129,7 @@ public final class MembershipService {
                             "settings",
                             "%s is %s in this cluster but %s on the new node: give it the same",
                             difference.key(),
-                            difference.mine(),
+                            difference.ours(),
                             difference.other())
                     .exception();
         }

@@ -65,7 +65,7 @@ final class AddressChangeTest {
         }
         PeerAddresses peers =
                 PeerAddresses.of(recorded.stream().map(NodeEntry::peerAddr).toList(), address(0));
-        plan = InitialTopology.draw(
+        plan = InitialTopology.create(
                         TestTerms.of(peers), recorded, UUID.randomUUID().toString())
                 .withFeatureLevel(FeatureLevel.LEVEL_1);
     }
@@ -80,7 +80,7 @@ final class AddressChangeTest {
         Node first = startUnmoved(1);
         Node moved = start(0, "moved", freeAddresses.pop());
         moved.awaitReason("no reply from n2");
-        assertThat(moved.entrance.inForce()).isNotDone();
+        assertThat(moved.entrance.committed()).isNotDone();
         assertThat(first.dials(0))
                 .as("nothing is announced before enough peers reply")
                 .isEqualTo(recorded.get(0));
@@ -128,14 +128,14 @@ final class AddressChangeTest {
     @Test
     void outdatedCopy_isRefused_whileTheOriginalIsUnreachable() throws IOException {
         Node original = startUnmoved(0);
-        original.marks.raise(List.of());
+        original.marks.advance(List.of());
         Files.copy(
                 root.resolve("n0/marks"),
                 Files.createDirectories(root.resolve("copy")).resolve("marks"));
-        original.marks.raise(List.of());
+        original.marks.advance(List.of());
         original.stop();
         Node uninformed = startUnmoved(1);
-        startUnmoved(2).marks.heard(original.marks.last());
+        startUnmoved(2).marks.recordPeerMark(original.marks.last());
 
         start(0, "copy", freeAddresses.pop()).awaitRefusal("node n2 has seen this node run on a newer one");
         assertThat(uninformed.dials(0)).isEqualTo(recorded.get(0));
@@ -148,7 +148,7 @@ final class AddressChangeTest {
         for (String directory : List.of("left", "right")) {
             String address = freeAddresses.pop();
             Node copy = new Node(0, directory, address, address, List.of());
-            copy.marks.raise(List.of());
+            copy.marks.advance(List.of());
             copies.add(copy);
         }
         var replies = copies.stream()
@@ -159,7 +159,7 @@ final class AddressChangeTest {
         assertThat(replies.get(winner).join().getRefusal()).isEmpty();
         assertThat(copies.get(1 - winner)
                         .marks
-                        .forgot(replies.get(1 - winner).join().getTold()))
+                        .lacks(replies.get(1 - winner).join().getTold()))
                 .isTrue();
         assertThat(peer.dials(0)).isEqualTo(copies.get(winner).self);
     }
@@ -191,7 +191,7 @@ final class AddressChangeTest {
             return announcer.isAccepted();
         });
         assertThat(late.dials(0)).isEqualTo(moved.self);
-        assertThat(moved.entrance.outdated()).isNotDone();
+        assertThat(moved.entrance.mustStop()).isNotDone();
     }
 
     @Test
@@ -201,13 +201,13 @@ final class AddressChangeTest {
         Node copy = start(0, "copy", freeAddresses.pop());
         copy.awaitStart();
         Node original = startUnmoved(0);
-        original.marks.raise(List.of());
+        original.marks.advance(List.of());
         AddressAnnouncer announcer = original.announcerTowards(peer);
 
         announcer
                 .send(peer.self.nodeId(), HeartbeatRequest.getDefaultInstance())
                 .join();
-        assertThat(original.entrance.outdated())
+        assertThat(original.entrance.mustStop())
                 .succeedsWithin(TIMEOUT)
                 .asString()
                 .contains("outdated copy");
@@ -225,12 +225,12 @@ final class AddressChangeTest {
         assertThat(peer.channels.live(announced.nodeId())).isNotSameAs(before);
 
         ClusterPlan unrelated = plan.next(plan.nodes(), plan.seats());
-        peer.layout.hear(unrelated);
+        peer.layout.adoptFromPeer(unrelated);
         assertThat(peer.dials(0)).isEqualTo(announced);
 
         ClusterPlan moved = unrelated.next(List.of(announced, recorded.get(1), recorded.get(2)), plan.seats());
-        peer.layout.hear(moved);
-        peer.layout.hear(moved.next(recorded, plan.seats()));
+        peer.layout.adoptFromPeer(moved);
+        peer.layout.adoptFromPeer(moved.next(recorded, plan.seats()));
         assertThat(peer.dials(0)).as("after a move back").isEqualTo(recorded.get(0));
     }
 
@@ -276,7 +276,7 @@ final class AddressChangeTest {
             entrance = new BootstrapService(identity, terms, threads, marks, Duration.ofMillis(50));
             layout = new TopologyTracker(identity, new FakeStore().segment(0), Runnable::run);
             channels = new PeerChannels(self.nodeId(), layout);
-            channels.prefer(entrance.announced());
+            channels.overrideWith(entrance.announced());
             int port = Integer.parseInt(listen.substring(listen.lastIndexOf(':') + 1));
             server = new PeerServer(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
@@ -300,11 +300,11 @@ final class AddressChangeTest {
                     .setNodeId(nodeId)
                     .setSender(TopologyMapper.toWire(peer.dials(0)))
                     .build());
-            return new AddressAnnouncer(wire, entrance.addressClient(), channels, entrance::refuse);
+            return new AddressAnnouncer(wire, entrance.addressClient(), channels, entrance::demandStop);
         }
 
         void awaitStart() {
-            assertThat(entrance.inForce()).succeedsWithin(TIMEOUT);
+            assertThat(entrance.committed()).succeedsWithin(TIMEOUT);
         }
 
         void awaitReason(String text) {
@@ -313,8 +313,8 @@ final class AddressChangeTest {
         }
 
         void awaitRefusal(String text) {
-            await().atMost(TIMEOUT).until(entrance.inForce()::isDone);
-            assertThatThrownBy(entrance.inForce()::join)
+            await().atMost(TIMEOUT).until(entrance.committed()::isDone);
+            assertThatThrownBy(entrance.committed()::join)
                     .hasCauseInstanceOf(DataDirectoryException.class)
                     .hasMessageContaining(text);
         }
@@ -323,7 +323,7 @@ final class AddressChangeTest {
             running.remove(this);
             entrance.close();
             channels.close();
-            server.cut();
+            server.abort();
             threads.close();
         }
     }

@@ -41,7 +41,7 @@ final class AddressRecorderTest {
         assertThat(recorder.warning().orElseThrow())
                 .contains("grpc-old:9002 instead of grpc-new:9002", "nexus upgrade finalize");
 
-        layout.hear(level1);
+        layout.adoptFromPeer(level1);
         recorder.poll();
         assertThat(submitted).containsExactly(new ChangeNodeAddresses(level1.version(), moved));
         assertThat(recorder.problem()).as("the node stays ready").isEmpty();
@@ -57,7 +57,7 @@ final class AddressRecorderTest {
         pollASecondLater(recorder);
         assertThat(submitted).hasSize(2);
 
-        layout.hear(TestPlans.replaced(level1, nodeId, moved));
+        layout.adoptFromPeer(TestPlans.replaced(level1, nodeId, moved));
         pollASecondLater(recorder);
         assertThat(submitted).hasSize(2);
         assertThat(recorder.problem()).isEmpty();

@@ -87,7 +87,7 @@ public final class FoundingNode implements AutoCloseable {
     }
 
     boolean inForce() {
-        return isUp() && process.founding.inForce().isDone();
+        return isUp() && process.founding.committed().isDone();
     }
 
     @Nullable
@@ -144,7 +144,7 @@ public final class FoundingNode implements AutoCloseable {
                     new InetSocketAddress("127.0.0.1", port),
                     identity,
                     List.of(new ClusterPeerEndpoint(
-                            founding.answers(), DiskMarks.open(directory.resolve("marks"), identity.nodeId()))),
+                            founding.responder(), DiskMarks.open(directory.resolve("marks"), identity.nodeId()))),
                     ForkJoinPool.commonPool());
             try {
                 server.start();
@@ -160,12 +160,12 @@ public final class FoundingNode implements AutoCloseable {
                 return;
             }
             founding.close();
-            threads.cut();
+            threads.abort();
             if (!Thread.currentThread().getName().equals("nexus-cluster-disk")) {
                 threads.close(); // what is being written must not go on under the next process
             }
             grpc.close();
-            server.cut();
+            server.abort();
             identity.close();
             dead = true;
         }
@@ -176,7 +176,7 @@ public final class FoundingNode implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<FoundReply> found(String to, FoundRequest request) {
+        public CompletableFuture<FoundReply> propose(String to, FoundRequest request) {
             if (dying) {
                 return new CompletableFuture<>();
             }
@@ -187,7 +187,7 @@ public final class FoundingNode implements AutoCloseable {
                 die();
                 return new CompletableFuture<>();
             }
-            CompletableFuture<FoundReply> reply = grpc.found(to, request);
+            CompletableFuture<FoundReply> reply = grpc.propose(to, request);
             if (!last) {
                 return reply;
             }

@@ -3,8 +3,8 @@ package io.nexus.api.cluster.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Action;
-import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Answer;
-import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Verdict;
+import io.nexus.api.cluster.bootstrap.BootstrapPolicy.CallResult;
+import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Decision;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.common.PeerAddresses;
 import io.nexus.api.peer.v1.HelloReply;
@@ -20,12 +20,12 @@ final class FoundingRulesTest {
 
     @Test
     void blankNodes_withNamesOfTheirOwn_areFounded() {
-        assertThat(judge("b", "c").action()).isEqualTo(Action.DRAW);
+        assertThat(judge("b", "c").action()).isEqualTo(Action.CREATE_TOPOLOGY);
     }
 
     @Test
     void twoNodesOfOneName_wait_andBothAreNamed() {
-        Verdict peers = judge("b", "b");
+        Decision peers = judge("b", "b");
         assertThat(peers.action()).isEqualTo(Action.WAIT);
         assertThat(peers.reasons())
                 .containsExactly(
@@ -36,17 +36,17 @@ final class FoundingRulesTest {
                 .startsWith("the nodes at n0:9002 and n2:9002 are both named");
     }
 
-    private Verdict judge(String nameOfN1, String nameOfN2) {
+    private Decision judge(String nameOfN1, String nameOfN2) {
         return new BootstrapPolicy(terms)
-                .judge(
+                .decide(
                         StoredIdentity.blank("00000000-0000-4000-8000-000000000000"),
                         Map.of(
                                 "n1:9002", blank("id-1", nameOfN1, "n1:9002"),
                                 "n2:9002", blank("id-2", nameOfN2, "n2:9002")));
     }
 
-    private Answer<HelloReply> blank(String nodeId, String name, String address) {
-        return new Answer<>(
+    private CallResult<HelloReply> blank(String nodeId, String name, String address) {
+        return new CallResult<>(
                 HelloReply.newBuilder()
                         .setNode(NodeInfo.newBuilder()
                                 .setNodeId(nodeId)
@@ -54,7 +54,7 @@ final class FoundingRulesTest {
                                 .setPeerAddr(address))
                         .setBlank(true)
                         .addAllPeers(PEERS.all())
-                        .setSettings(terms.wire())
+                        .setSettings(terms.toMessage())
                         .build(),
                 "");
     }

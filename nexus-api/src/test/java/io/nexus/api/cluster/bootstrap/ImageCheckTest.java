@@ -3,7 +3,7 @@ package io.nexus.api.cluster.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.PeerReport;
-import io.nexus.api.cluster.PeerReport.Copy;
+import io.nexus.api.cluster.PeerReport.Replica;
 import io.nexus.api.cluster.heartbeat.FailureDetector;
 import io.nexus.api.cluster.heartbeat.HeartbeatSettings;
 import io.nexus.api.cluster.heartbeat.RolledBackPeers;
@@ -33,18 +33,18 @@ final class ImageCheckTest {
 
     @Test
     void judge_nobodyRemembersMoreThanTheDisk_starts() {
-        assertThat(check.judge(List.of())).isEmpty();
-        assertThat(check.judge(List.of(told(0, 4), told(3, 6)))).isEmpty();
+        assertThat(check.evaluate(List.of())).isEmpty();
+        assertThat(check.evaluate(List.of(told(0, 4), told(3, 6)))).isEmpty();
     }
 
     @Test
     void judge_groupThatIsNotHereAnyMore_isNoSign() {
-        assertThat(check.judge(List.of(told(5, 9)))).isEmpty();
+        assertThat(check.evaluate(List.of(told(5, 9)))).isEmpty();
     }
 
     @Test
     void judge_termThatTheDiskDoesNotKnow_refuses() {
-        assertThat(check.judge(List.of(told(0, 4), told(3, 8))))
+        assertThat(check.evaluate(List.of(told(0, 4), told(3, 8))))
                 .hasValueSatisfying(refused -> assertThat(refused)
                         .hasMessageContaining("segment 3")
                         .hasMessageContaining("term 8")
@@ -53,13 +53,13 @@ final class ImageCheckTest {
 
     @Test
     void judge_markThatTheDiskDoesNotKnow_refuses() {
-        check.marks().raise(List.of());
+        check.marks().advance(List.of());
         DiskMark last = check.marks().last();
         HelloReply.Builder reply = HelloReply.newBuilder().setTold(last);
-        assertThat(check.judge(List.of(reply.build()))).isEmpty();
+        assertThat(check.evaluate(List.of(reply.build()))).isEmpty();
 
         reply.setTold(last.toBuilder().setCount(last.getCount() + 1));
-        assertThat(check.judge(List.of(reply.build())))
+        assertThat(check.evaluate(List.of(reply.build())))
                 .hasValueSatisfying(refused -> assertThat(refused)
                         .hasMessageContaining("mark 2 of run 1 from this node")
                         .hasMessageContaining("old copy"));
@@ -69,19 +69,19 @@ final class ImageCheckTest {
     @Test
     void termsTold_areThoseThatWereToldTwice() {
         FailureDetector watch = new FailureDetector(HeartbeatSettings.DEFAULT, () -> 1, id -> id);
-        watch.watch(List.of("x"));
-        watch.answered(report(5));
-        assertThat(watch.termsTold("x")).isEmpty();
-        watch.answered(report(6));
-        assertThat(watch.termsTold("x")).containsExactly(Map.entry(1, 5L));
-        watch.missed("x", "gone");
-        watch.missed("x", "gone");
-        assertThat(watch.termsTold("x")).containsExactly(Map.entry(1, 5L));
-        assertThat(watch.termsTold("y")).isEmpty();
+        watch.setPeers(List.of("x"));
+        watch.recordReply(report(5));
+        assertThat(watch.persistedTerms("x")).isEmpty();
+        watch.recordReply(report(6));
+        assertThat(watch.persistedTerms("x")).containsExactly(Map.entry(1, 5L));
+        watch.recordFailure("x", "gone");
+        watch.recordFailure("x", "gone");
+        assertThat(watch.persistedTerms("x")).containsExactly(Map.entry(1, 5L));
+        assertThat(watch.persistedTerms("y")).isEmpty();
     }
 
     private static PeerReport report(long term) {
-        Copy copy = new Copy(1, 9, true, null, term);
+        Replica copy = new Replica(1, 9, true, null, term);
         return new PeerReport("x", 1, Set.of(1), Map.of(), Map.of(1, copy, 2, copy));
     }
 

@@ -126,7 +126,7 @@ final class OldImageIntegrationTest {
     /** The last process of the other node of which that node's disk knows. */
     private int remembered(int node, int other) {
         return DiskMarks.open(disk(node).resolve("marks"), "")
-                .toldBy(nodeId(disk(other)))
+                .peerMark(nodeId(disk(other)))
                 .getRun();
     }
 

@@ -44,13 +44,13 @@ final class PlanInquiryTest extends KeptSeats {
                         .map(node -> node.equals(SELF) ? newcomer.nodeId() : node)
                         .toList());
         told = TestPlans.next(founding, nodes, seats);
-        watch.watch(List.of(founding.nodes().get(1).nodeId()));
+        watch.setPeers(List.of(founding.nodes().get(1).nodeId()));
         inquiry = new TopologyPoller(self, layout, watch, new Wire(), new AnnouncedAddresses());
     }
 
     @Test
     void look_metaGroupWithoutALeader_hearsThePlan_andThenRemovesWhatIsLeftOfIt() {
-        inquiry.look();
+        inquiry.poll();
         wait(3);
         assertThat(asked).as("nobody answers").isEmpty();
         report(founding.nodes().get(1).nodeId(), Set.of(), Map.of());
@@ -60,9 +60,9 @@ final class PlanInquiryTest extends KeptSeats {
         assertThat(asked).containsExactly(founding.nodes().get(1).peerAddr());
         assertThat(layout.current()).isEqualTo(told);
 
-        watch.watch(List.of(newcomer.nodeId()));
-        report(newcomer.nodeId(), Set.of(0), Map.of(0, new PeerReport.Led(6, false)));
-        keeper.look();
+        watch.setPeers(List.of(newcomer.nodeId()));
+        report(newcomer.nodeId(), Set.of(0), Map.of(0, new PeerReport.Leadership(6, false)));
+        keeper.reconcile();
         assertThat(done).containsExactly("remove 0");
     }
 
@@ -78,7 +78,7 @@ final class PlanInquiryTest extends KeptSeats {
 
     private void wait(int seconds) {
         now += TimeUnit.SECONDS.toNanos(seconds);
-        inquiry.look();
+        inquiry.poll();
     }
 
     private final class Wire implements BootstrapTransport {
@@ -98,7 +98,7 @@ final class PlanInquiryTest extends KeptSeats {
         }
 
         @Override
-        public CompletableFuture<FoundReply> found(String address, FoundRequest request) {
+        public CompletableFuture<FoundReply> propose(String address, FoundRequest request) {
             throw new AssertionError("only the plan is asked for");
         }
     }

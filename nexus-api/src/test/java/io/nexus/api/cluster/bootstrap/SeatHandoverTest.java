@@ -59,9 +59,9 @@ final class SeatHandoverTest {
 
     @BeforeEach
     void assemble() {
-        identity.replace(plan);
+        identity.joinRunningCluster(plan);
         layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
-        watch.watch(plan.nodes().stream()
+        watch.setPeers(plan.nodes().stream()
                 .map(NodeEntry::nodeId)
                 .filter(id -> !id.equals(SELF))
                 .toList());
@@ -97,7 +97,7 @@ final class SeatHandoverTest {
 
     @Test
     void replace_oldNodeStillAnswers_isRefused() {
-        watch.answered(new PeerReport(lost.nodeId(), 1, Set.of(), Map.of(), Map.of()));
+        watch.recordReply(new PeerReport(lost.nodeId(), 1, Set.of(), Map.of(), Map.of()));
         assertRefused(fresh, "still answers");
     }
 
@@ -150,7 +150,7 @@ final class SeatHandoverTest {
         }
 
         @Override
-        public CompletableFuture<FoundReply> found(String address, FoundRequest request) {
+        public CompletableFuture<FoundReply> propose(String address, FoundRequest request) {
             throw new AssertionError("a handover asks for neither");
         }
 

@@ -26,7 +26,7 @@ final class ClockGuardTest {
     @Test
     void start_nothingIsStamped_beforeAMajorityOfClocksIsKnown() {
         assertThat(guard.millis()).isEmpty();
-        guard.watch(List.of("b", "c", "d", "e"));
+        guard.setPeers(List.of("b", "c", "d", "e"));
         hear("b", 0);
         assertThat(guard.millis()).as("two of five").isEmpty();
         hear("c", 0);
@@ -35,7 +35,7 @@ final class ClockGuardTest {
 
     @Test
     void start_nobodyAnswers_ownClockAfterAWhile() {
-        guard.watch(List.of("b", "c"));
+        guard.setPeers(List.of("b", "c"));
         pass(2_900);
         assertThat(guard.millis()).isEmpty();
         pass(200);
@@ -47,10 +47,10 @@ final class ClockGuardTest {
         offMillis = 24 * HOUR;
         pass(20_000);
         assertThat(guard.millis()).as("nobody was asked yet").isEmpty();
-        guard.watch(List.of("b", "c"));
+        guard.setPeers(List.of("b", "c"));
         assertThat(guard.millis()).as("nobody answered yet").isEmpty();
         pass(500);
-        guard.watch(List.of("b", "c"));
+        guard.setPeers(List.of("b", "c"));
         hear("b", 0);
         assertThat(guard.millis()).hasValue(now);
     }
@@ -58,7 +58,7 @@ final class ClockGuardTest {
     @Test
     void nodeAlone_usesItsClock() {
         offMillis = HOUR;
-        guard.watch(List.of());
+        guard.setPeers(List.of());
         assertThat(guard.millis()).hasValue(now + HOUR);
         assertThat(guard.warning()).isEmpty();
     }
@@ -91,7 +91,7 @@ final class ClockGuardTest {
 
     @Test
     void anotherNodesClockIsWrong_doesNotMatter() {
-        guard.watch(List.of("b", "c"));
+        guard.setPeers(List.of("b", "c"));
         hear("b", HOUR);
         hear("c", 20);
         assertThat(guard.millis()).hasValue(now);
@@ -100,7 +100,7 @@ final class ClockGuardTest {
 
     @Test
     void twoNodes_theEarlierClockCounts() {
-        guard.watch(List.of("b"));
+        guard.setPeers(List.of("b"));
         hear("b", HOUR);
         assertThat(guard.millis()).hasValue(now);
         hear("b", -HOUR);
@@ -109,7 +109,7 @@ final class ClockGuardTest {
 
     @Test
     void answerThatTookLong_isBetterThanNone_butNotThanAQuickOne() {
-        guard.watch(List.of("b"));
+        guard.setPeers(List.of("b"));
         hearLate("b", 0);
         assertThat(guard.millis()).isPresent();
         hear("b", -HOUR);
@@ -119,9 +119,9 @@ final class ClockGuardTest {
 
     @Test
     void nodeThatLeft_doesNotCount() {
-        guard.watch(List.of("b"));
+        guard.setPeers(List.of("b"));
         hear("b", -HOUR);
-        guard.watch(List.of());
+        guard.setPeers(List.of());
         assertThat(guard.millis()).hasValue(now);
     }
 
@@ -144,7 +144,7 @@ final class ClockGuardTest {
             for (int i = 0; i < others; i++) {
                 names.add("n" + i);
             }
-            tried.watch(names);
+            tried.setPeers(names);
             for (int step = 0; step < 200; step++) {
                 clock[0] += random.nextInt(1_000);
                 off[0] = selfIsWrong ? random.nextLong(-HOUR, HOUR) : random.nextInt(-100, 100);
@@ -153,7 +153,7 @@ final class ClockGuardTest {
                     long theirs = lies ? random.nextLong(-HOUR, HOUR) : random.nextInt(-100, 100);
                     if (step == 0 || random.nextInt(3) == 0) {
                         long nanos = TimeUnit.MILLISECONDS.toNanos(clock[0]);
-                        tried.heard(names.get(i), clock[0] + theirs, nanos, nanos);
+                        tried.record(names.get(i), clock[0] + theirs, nanos, nanos);
                     }
                 }
                 OptionalLong stamp = tried.millis();
@@ -167,20 +167,20 @@ final class ClockGuardTest {
     }
 
     private void agree() {
-        guard.watch(List.of("b", "c"));
+        guard.setPeers(List.of("b", "c"));
         hear("b", 0);
         hear("c", 0);
     }
 
     private void hear(String node, long itsOffMillis) {
         long nanos = TimeUnit.MILLISECONDS.toNanos(now);
-        guard.heard(node, now + itsOffMillis, nanos, nanos);
+        guard.record(node, now + itsOffMillis, nanos, nanos);
     }
 
     private void hearLate(String node, long itsOffMillis) {
         long sent = TimeUnit.MILLISECONDS.toNanos(now);
         pass(500);
-        guard.heard(node, now + itsOffMillis, sent, TimeUnit.MILLISECONDS.toNanos(now));
+        guard.record(node, now + itsOffMillis, sent, TimeUnit.MILLISECONDS.toNanos(now));
     }
 
     private void pass(long millis) {

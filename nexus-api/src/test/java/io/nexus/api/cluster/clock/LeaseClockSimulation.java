@@ -60,11 +60,11 @@ final class LeaseClockSimulation {
         private void sendHeartbeats() {
             List<Node> others =
                     nodes.stream().filter(node -> !node.id.equals(id)).toList();
-            clock.watch(others.stream().map(node -> node.id).toList());
+            clock.setPeers(others.stream().map(node -> node.id).toList());
             for (Node other : others) {
                 if (reachable && other.reachable) {
                     long lease = other.oldVersion ? 0 : other.clock.publishedMillis();
-                    clock.heard(other.id, other.clock.wallMillis(), lease, nanos(), nanos());
+                    clock.record(other.id, other.clock.wallMillis(), lease, nanos(), nanos());
                 }
             }
         }

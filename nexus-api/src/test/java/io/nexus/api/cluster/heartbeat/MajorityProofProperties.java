@@ -142,7 +142,9 @@ final class MajorityProofProperties {
             node.proof.confirm(SEGMENT).thenAccept(leads -> {
                 if (leads) {
                     proven++;
-                    notBefore(newestAtQuestion, node.proof.proof(SEGMENT).term());
+                    notBefore(
+                            newestAtQuestion,
+                            node.proof.latestConfirmation(SEGMENT).term());
                 } else {
                     refused++;
                 }
@@ -150,13 +152,13 @@ final class MajorityProofProperties {
         }
 
         private void beat(Node node) {
-            QuorumRound round = node.proof.begin(List.of(SEGMENT));
+            QuorumRound round = node.proof.beginRound(List.of(SEGMENT));
             long newestAtRound = newestLeaderTerm;
             node.newestAtRound.put(round.sentNanos(), newestAtRound);
             for (Node other : nodes) {
                 if (other != node) {
-                    node.send(other, round.wire())
-                            .thenAccept(reply -> node.proof.agreed(round, other.name, reply.getConfirmedList()));
+                    node.send(other, round.toMessages())
+                            .thenAccept(reply -> node.proof.recordAcks(round, other.name, reply.getConfirmedList()));
                 }
             }
         }

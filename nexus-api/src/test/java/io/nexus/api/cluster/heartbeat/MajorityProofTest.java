@@ -24,7 +24,7 @@ final class MajorityProofTest {
     private final FakeGroups groups = new FakeGroups();
     private final TurnExecutor thread = new TurnExecutor();
     private final List<Sent> sent = new ArrayList<>();
-    private final List<QuorumLeadershipCheck.Proof> proven = new ArrayList<>();
+    private final List<QuorumLeadershipCheck.Confirmation> proven = new ArrayList<>();
     private long now = 1;
 
     private final QuorumLeadershipCheck proof = new QuorumLeadershipCheck(
@@ -61,7 +61,7 @@ final class MajorityProofTest {
         sent.get(1).agree();
         thread.runAll();
         assertThat(answer).isCompletedWithValue(true);
-        assertThat(proof.proof(1)).isEqualTo(new QuorumLeadershipCheck.Proof(7, 1));
+        assertThat(proof.latestConfirmation(1)).isEqualTo(new QuorumLeadershipCheck.Confirmation(7, 1));
     }
 
     @Test
@@ -201,8 +201,8 @@ final class MajorityProofTest {
     void confirm_heartbeatRoundAfterTheQuestion_counts() {
         groups.leads(1, 7, "a", MEMBERS);
         CompletableFuture<Boolean> answer = ask(1);
-        QuorumRound beat = proof.begin(List.of(0, 1, 2));
-        proof.agreed(beat, "c", List.of(1));
+        QuorumRound beat = proof.beginRound(List.of(0, 1, 2));
+        proof.recordAcks(beat, "c", List.of(1));
         assertThat(answer).isCompletedWithValue(true);
     }
 

@@ -31,46 +31,47 @@ final class OldDisksTest {
 
     @Test
     void outnumber_restHasAMajority_theyMustStop() {
-        old.answered("a", true);
-        assertThat(old.outnumber(THREE)).isEmpty();
-        assertThat(old.outnumber(plan(List.of("a"), List.of("a", "b", "me")))).isEmpty();
+        old.record("a", true);
+        assertThat(old.checkMajority(THREE)).isEmpty();
+        assertThat(old.checkMajority(plan(List.of("a"), List.of("a", "b", "me"))))
+                .isEmpty();
     }
 
     @Test
     void outnumber_restHasNone_thisNodeMust() {
-        old.answered("a", true);
-        old.answered("b", true);
-        assertThat(old.outnumber(THREE))
+        old.record("a", true);
+        old.record("b", true);
+        assertThat(old.checkMajority(THREE))
                 .hasValueSatisfying(
                         refused -> assertThat(refused).hasMessageContaining("disks of name-a, name-b were"));
-        assertThat(old.outnumber(plan(List.of("a", "b", "c", "d", "me"), List.of("a", "b", "c"))))
+        assertThat(old.checkMajority(plan(List.of("a", "b", "c", "d", "me"), List.of("a", "b", "c"))))
                 .as("one segment of a larger cluster is enough")
                 .isPresent();
-        old.answered("b", false);
-        assertThat(old.outnumber(THREE)).as("b has its disk back").isEmpty();
+        old.record("b", false);
+        assertThat(old.checkMajority(THREE)).as("b has its disk back").isEmpty();
     }
 
     /** Two of four are no majority: whoever decided with them has a good disk. */
     @Test
     void outnumber_half_mustStop() {
-        old.answered("a", true);
-        old.answered("b", true);
-        assertThat(old.outnumber(plan(List.of("a", "b", "c", "me")))).isEmpty();
+        old.record("a", true);
+        old.record("b", true);
+        assertThat(old.checkMajority(plan(List.of("a", "b", "c", "me")))).isEmpty();
     }
 
     /** One old disk must not end all others, though it is half of some groups. */
     @Test
     void outnumber_oneOfGroupsOfTwo_mustStop() {
-        old.answered("a", true);
-        assertThat(old.outnumber(plan(List.of("a", "b"), List.of("b", "me"), List.of("me", "a"))))
+        old.record("a", true);
+        assertThat(old.checkMajority(plan(List.of("a", "b"), List.of("b", "me"), List.of("me", "a"))))
                 .isEmpty();
     }
 
     /** It cannot have given any answer without this node. */
     @Test
     void outnumber_theOnlyOtherNode_mustStop() {
-        old.answered("a", true);
-        assertThat(old.outnumber(plan(List.of("a", "me")))).isEmpty();
+        old.record("a", true);
+        assertThat(old.checkMajority(plan(List.of("a", "me")))).isEmpty();
     }
 
     /** The network comes up after this node did: the first heartbeats find what Hello could not. */
@@ -102,7 +103,7 @@ final class OldDisksTest {
         };
         DiskMarkTransport wire = new DiskMarkTransport(network, marks, old, () -> THREE, later::add, refused::add);
         for (String node : nodes) {
-            marks.heard(
+            marks.recordPeerMark(
                     DiskMark.newBuilder().setNodeId(node).setRun(1).setCount(9).build());
             assertThat(wire.send(node, HeartbeatRequest.getDefaultInstance())).isCompletedExceptionally();
         }

@@ -17,7 +17,7 @@ final class PeerWatchTest {
 
     @Test
     void liveness_neverAnswered_isSuspectThenDown() {
-        watch.watch(List.of("b"));
+        watch.setPeers(List.of("b"));
         assertThat(watch.liveness("b")).isEqualTo(new Liveness(State.SUSPECT, -1));
         pass(31);
         assertThat(watch.liveness("b")).isEqualTo(new Liveness(State.DOWN, -1));
@@ -25,13 +25,13 @@ final class PeerWatchTest {
 
     @Test
     void liveness_missedHeartbeats_upSuspectDownUp() {
-        watch.watch(List.of("b"));
+        watch.setPeers(List.of("b"));
         answered();
-        watch.missed("b", "timeout");
-        watch.missed("b", "timeout");
+        watch.recordFailure("b", "timeout");
+        watch.recordFailure("b", "timeout");
         assertThat(watch.liveness("b").state()).isEqualTo(State.UP);
         pass(2);
-        watch.missed("b", "timeout");
+        watch.recordFailure("b", "timeout");
         assertThat(watch.liveness("b")).isEqualTo(new Liveness(State.SUSPECT, 2_000));
         pass(29);
         assertThat(watch.liveness("b").state()).isEqualTo(State.DOWN);
@@ -41,9 +41,9 @@ final class PeerWatchTest {
 
     @Test
     void liveness_notInTheRoster_isDownAndForgotten() {
-        watch.watch(List.of("b"));
+        watch.setPeers(List.of("b"));
         answered();
-        watch.watch(List.of("c"));
+        watch.setPeers(List.of("c"));
         assertThat(watch.liveness("b")).isEqualTo(new Liveness(State.DOWN, -1));
         assertThat(watch.report("b")).isNull();
         answered();
@@ -51,7 +51,7 @@ final class PeerWatchTest {
     }
 
     private void answered() {
-        watch.answered(new PeerReport("b", now, Set.of(), Map.of(), Map.of()));
+        watch.recordReply(new PeerReport("b", now, Set.of(), Map.of(), Map.of()));
     }
 
     private void pass(long seconds) {

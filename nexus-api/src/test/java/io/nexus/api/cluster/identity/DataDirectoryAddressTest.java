@@ -68,7 +68,7 @@ final class DataDirectoryAddressTest {
         assertThatThrownBy(() -> new DataDirectory(root).open(TestTerms.SETTINGS, addresses))
                 .isInstanceOfSatisfying(
                         DataDirectoryException.class,
-                        refused -> assertThat(refused.byConfiguration()).isTrue())
+                        refused -> assertThat(refused.isConfigurationError()).isTrue())
                 .hasMessageContainingAll(texts);
     }
 }

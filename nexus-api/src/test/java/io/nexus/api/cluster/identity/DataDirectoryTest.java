@@ -38,14 +38,14 @@ final class DataDirectoryTest {
         });
         assertThat(withIdentity(NodeIdentity::plan)).isEqualTo(plan);
         withIdentity(identity -> {
-            identity.inForce();
+            identity.markCommitted();
             return null;
         });
         fill();
         withIdentity(identity -> {
-            identity.keepGroups(List.of(2, 0, 1));
-            identity.founded();
-            identity.keep(next(plan));
+            identity.storeGroups(List.of(2, 0, 1));
+            identity.markGroupsCreated();
+            identity.storeTopology(next(plan));
             return null;
         });
         assertThat(withIdentity(NodeIdentity::stage)).isEqualTo(BootstrapStage.FOUNDED);
@@ -58,8 +58,8 @@ final class DataDirectoryTest {
         withIdentity(identity -> {
             ClusterPlan plan = plan(identity, 3);
             identity.accept(plan);
-            identity.inForce();
-            identity.keep(next(plan));
+            identity.markCommitted();
+            identity.storeTopology(next(plan));
             assertThat(identity.plan()).isEqualTo(plan);
             return null;
         });
@@ -70,7 +70,8 @@ final class DataDirectoryTest {
         withIdentity(identity -> {
             identity.accept(plan(identity, 3));
             assertThatThrownBy(() -> identity.accept(plan(identity, 1))).hasMessageContaining("second topology");
-            assertThatThrownBy(() -> identity.replace(plan(identity, 1))).hasMessageContaining("second cluster");
+            assertThatThrownBy(() -> identity.joinRunningCluster(plan(identity, 1)))
+                    .hasMessageContaining("second cluster");
             return null;
         });
     }
@@ -82,7 +83,8 @@ final class DataDirectoryTest {
             assertThatThrownBy(() -> open(TestTerms.SETTINGS))
                     .isInstanceOfSatisfying(
                             DataDirectoryException.class,
-                            refused -> assertThat(refused.byConfiguration()).isFalse())
+                            refused ->
+                                    assertThat(refused.isConfigurationError()).isFalse())
                     .hasMessageContaining("Another process");
         }
     }
@@ -120,7 +122,7 @@ final class DataDirectoryTest {
         assertThatThrownBy(() -> open(new ImmutableSettings(null, 24, 7, 2, 20)))
                 .isInstanceOfSatisfying(
                         DataDirectoryException.class,
-                        refused -> assertThat(refused.byConfiguration()).isTrue())
+                        refused -> assertThat(refused.isConfigurationError()).isTrue())
                 .hasMessageContaining("cluster.segments is 12")
                 .hasMessageContaining("24 in the configuration");
         assertThatThrownBy(() -> open(new ImmutableSettings(null, 12, 8, 2, 20)))
@@ -163,9 +165,9 @@ final class DataDirectoryTest {
     private void found() throws IOException {
         withIdentity(identity -> {
             identity.accept(plan(identity, 3));
-            identity.inForce();
-            identity.keepGroups(List.of(0));
-            identity.founded();
+            identity.markCommitted();
+            identity.storeGroups(List.of(0));
+            identity.markGroupsCreated();
             return null;
         });
         fill();

@@ -34,22 +34,22 @@ final class DiskMarksTest {
     @Test
     void forgot_whatThisDiskTold_isKnownInEveryLaterRun() {
         DiskMark told = run(3);
-        for (int i = 0; i < DiskMarks.RUNS + 2; i++) {
-            assertThat(open().forgot(told)).as("after %s more runs", i).isFalse();
+        for (int i = 0; i < DiskMarks.MAX_RUNS + 2; i++) {
+            assertThat(open().lacks(told)).as("after %s more runs", i).isFalse();
             run(1);
         }
-        assertThat(open().last().getRun()).isEqualTo(DiskMarks.RUNS + 3);
+        assertThat(open().last().getRun()).isEqualTo(DiskMarks.MAX_RUNS + 3);
     }
 
     @Test
     void forgot_oldCopyOfTheSameRun_isFound() throws IOException {
         DiskMarks marks = open();
-        marks.raise(ROSTER);
+        marks.advance(ROSTER);
         Files.copy(file, image);
-        marks.raise(ROSTER);
+        marks.advance(ROSTER);
         DiskMark told = marks.last();
         putBack();
-        assertThat(open().forgot(told)).isTrue();
+        assertThat(open().lacks(told)).isTrue();
     }
 
     /** It ran on its own for longer than the lost one had: its numbers are larger, and it is found all the same. */
@@ -61,32 +61,32 @@ final class DiskMarksTest {
         putBack();
         run(5);
         assertThat(run(5).getRun()).isGreaterThan(told.getRun());
-        assertThat(open().forgot(told)).isTrue();
+        assertThat(open().lacks(told)).isTrue();
     }
 
     @Test
     void forgot_fileIsGone_isFound() throws IOException {
         DiskMark told = run(1);
         Files.delete(file);
-        assertThat(open().forgot(told)).isTrue();
+        assertThat(open().lacks(told)).isTrue();
     }
 
     /** The roster of whoever asks may still name the node that was at this address before. */
     @Test
     void forgot_markOfAnotherNodeOrNone_isNoSign() {
         DiskMark told = run(1).toBuilder().setNodeId("before").build();
-        assertThat(open().forgot(told)).isFalse();
-        assertThat(open().forgot(DiskMark.getDefaultInstance())).isFalse();
+        assertThat(open().lacks(told)).isFalse();
+        assertThat(open().lacks(DiskMark.getDefaultInstance())).isFalse();
     }
 
     @Test
     void toldBy_isKeptOnDiskForNodesOfTheRoster() {
         DiskMarks marks = open();
-        marks.heard(mark("x", 7));
-        marks.heard(mark("gone", 7));
-        marks.raise(ROSTER);
-        assertThat(open().toldByAll()).containsExactly(mark("x", 7));
-        assertThat(open().toldBy("gone")).isEqualTo(DiskMark.getDefaultInstance());
+        marks.recordPeerMark(mark("x", 7));
+        marks.recordPeerMark(mark("gone", 7));
+        marks.advance(ROSTER);
+        assertThat(open().peerMarks()).containsExactly(mark("x", 7));
+        assertThat(open().peerMark("gone")).isEqualTo(DiskMark.getDefaultInstance());
     }
 
     /** Whatever a crash leaves of the block that was just written, the marks before it are there: they were told. */
@@ -95,15 +95,15 @@ final class DiskMarksTest {
         DiskMarks marks = open();
         Random random = new Random(7);
         for (int i = 0; i < 20; i++) {
-            marks.raise(ROSTER);
+            marks.advance(ROSTER);
             DiskMark told = marks.last();
             byte[] before = Files.readAllBytes(file);
-            marks.raise(ROSTER);
+            marks.advance(ROSTER);
             byte[] torn = Files.readAllBytes(file);
             int cut = random.nextInt(torn.length);
             System.arraycopy(before, cut, torn, cut, torn.length - cut);
             Files.write(image, torn);
-            assertThat(DiskMarks.open(image, "me").forgot(told)).isFalse();
+            assertThat(DiskMarks.open(image, "me").lacks(told)).isFalse();
         }
     }
 
@@ -113,15 +113,15 @@ final class DiskMarksTest {
         List<String> roster = Stream.generate(() -> UUID.randomUUID().toString())
                 .limit(ClusterPlan.NODES_MAX)
                 .toList();
-        for (int run = 0; run <= DiskMarks.RUNS; run++) {
+        for (int run = 0; run <= DiskMarks.MAX_RUNS; run++) {
             DiskMarks marks = DiskMarks.open(file, roster.get(0));
             roster.stream()
                     .skip(1)
                     .map(node -> mark(node, Integer.MAX_VALUE).toBuilder().setRun(Integer.MAX_VALUE))
-                    .forEach(told -> marks.heard(told.build()));
-            marks.raise(roster);
+                    .forEach(told -> marks.recordPeerMark(told.build()));
+            marks.advance(roster);
         }
-        assertThat(DiskMarks.open(file, roster.get(0)).toldByAll()).hasSize(ClusterPlan.NODES_MAX - 1);
+        assertThat(DiskMarks.open(file, roster.get(0)).peerMarks()).hasSize(ClusterPlan.NODES_MAX - 1);
     }
 
     private DiskMarks open() {
@@ -132,7 +132,7 @@ final class DiskMarksTest {
     private DiskMark run(int marks) {
         DiskMarks process = open();
         for (int i = 0; i < marks; i++) {
-            process.raise(ROSTER);
+            process.advance(ROSTER);
         }
         return process.last();
     }

@@ -3,7 +3,7 @@ package io.nexus.api.cluster.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.placement.PlacementSnapshot.NodeSight;
+import io.nexus.api.cluster.placement.PlacementSnapshot.NodeView;
 import io.nexus.api.cluster.ring.HashRing;
 import io.nexus.api.cluster.ring.RingPlanner;
 import io.nexus.crdt.Position;
@@ -69,7 +69,7 @@ final class MoveWorld {
                 IntStream.range(0, nodes).mapToObj(i -> entry()).toList();
         HashRing ring =
                 HashRing.of(7, 150, roster.stream().map(NodeEntry::nodeId).toList());
-        List<List<String>> seats = RingPlanner.seats(ring, segments, MEMBERS);
+        List<List<String>> seats = RingPlanner.assign(ring, segments, MEMBERS);
         decide(new Command.FoundCluster(new ClusterPlan(1, "c", roster, segments, 7, 1, 150, seats)));
         for (int segment = 0; segment <= segments; segment++) {
             int of = segment;
@@ -246,7 +246,7 @@ final class MoveWorld {
 
     PlacementSnapshot sight() {
         ClusterPlan plan = plan();
-        Map<String, NodeSight> nodes = new TreeMap<>();
+        Map<String, NodeView> nodes = new TreeMap<>();
         for (NodeEntry entry : plan.nodes()) {
             String node = entry.nodeId();
             Map<Integer, Long> copies = new HashMap<>();
@@ -254,7 +254,7 @@ final class MoveWorld {
             boolean lives = !dead.contains(node);
             nodes.put(
                     node,
-                    new NodeSight(
+                    new NodeView(
                             lives ? State.UP : State.DOWN,
                             lives ? 0 : DELAY.toMillis() + 1,
                             Set.copyOf(hosted.get(node)),
@@ -272,7 +272,8 @@ final class MoveWorld {
                 && new ProgressEvaluator(wanted).next(sight).isEmpty()
                 && new MoveSelector(wanted).choose(sight).isEmpty()
                 && sight.segments()
-                        .allMatch(segment -> Set.copyOf(sight.seats(segment)).equals(members.get(segment)))
+                        .allMatch(segment ->
+                                Set.copyOf(sight.assignedNodes(segment)).equals(members.get(segment)))
                 && sight.plan().nodes().stream().allMatch(entry -> isTidy(entry.nodeId()));
     }
 

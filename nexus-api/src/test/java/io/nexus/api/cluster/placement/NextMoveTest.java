@@ -3,7 +3,7 @@ package io.nexus.api.cluster.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ClusterView.State;
-import io.nexus.api.cluster.placement.PlacementSnapshot.NodeSight;
+import io.nexus.api.cluster.placement.PlacementSnapshot.NodeView;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
 import io.nexus.statemachine.command.Command.MarkNode;
@@ -30,7 +30,7 @@ final class NextMoveTest {
     private static final Duration DELAY = Duration.ofMinutes(5);
 
     private final TargetPlacement wanted = new TargetPlacement(new PlacementSettings(3, DELAY));
-    private final Map<String, NodeSight> nodes = new TreeMap<>();
+    private final Map<String, NodeView> nodes = new TreeMap<>();
     private ClusterPlan plan = plan("a", "b", "c", "d");
     private ClusterChanges changes = ClusterChanges.NONE;
     private final Map<Integer, Set<String>> members = new HashMap<>();
@@ -63,7 +63,7 @@ final class NextMoveTest {
         assertThat(next()).isEmpty();
         silent("c", DELAY.toMillis() + 1);
         assertThat(next()).contains(new BeginMove(1, 0, "c", "d"));
-        assertThat(degraded().sentences()).singleElement().asString().contains("node c does not answer", "[0, 1]");
+        assertThat(degraded().warnings()).singleElement().asString().contains("node c does not answer", "[0, 1]");
     }
 
     @Test
@@ -72,7 +72,7 @@ final class NextMoveTest {
         nodes.remove("d");
         silent("c", DELAY.toMillis() * 9);
         assertThat(next()).isEmpty();
-        assertThat(degraded().sentences()).singleElement().asString().contains("no spare node");
+        assertThat(degraded().warnings()).singleElement().asString().contains("no spare node");
     }
 
     @Test
@@ -81,7 +81,7 @@ final class NextMoveTest {
         silent("c", 1_000);
         members.clear();
         assertThat(degraded().segments()).containsExactly(0, 1);
-        assertThat(degraded().sentences())
+        assertThat(degraded().warnings())
                 .singleElement()
                 .asString()
                 .contains("as seen from this node", "[0, 1]", "no majority", "cut off", "b, c", "segment recover");
@@ -91,9 +91,9 @@ final class NextMoveTest {
     void lostMajority_doesNotCallARunningNodeDown() {
         silent("b", 1_000);
         silent("c", 1_000);
-        nodes.put("a", new NodeSight(State.UP, 0, Set.of(0, 1), Map.of()));
+        nodes.put("a", new NodeView(State.UP, 0, Set.of(0, 1), Map.of()));
         members.clear();
-        assertThat(degraded().sentences())
+        assertThat(degraded().warnings())
                 .singleElement()
                 .asString()
                 .contains("these nodes are down: b, c.", "without a usable replica of some of them: a.");
@@ -105,15 +105,15 @@ final class NextMoveTest {
         silent("c", 1_000);
         members.clear();
         changes = changes.begin(1, "c", "d", Phase.SWITCH, 0);
-        assertThat(degraded().sentences()).singleElement().asString().contains("[0, 1]", "no majority");
+        assertThat(degraded().warnings()).singleElement().asString().contains("[0, 1]", "no majority");
     }
 
     @Test
     void segmentWithALeader_hasItsMajority_whateverItsCopiesAreLike() {
         silent("b", 1_000);
-        nodes.put("c", new NodeSight(State.UP, 0, Set.of(0, 1), Map.of(0, 5_000L)));
+        nodes.put("c", new NodeView(State.UP, 0, Set.of(0, 1), Map.of(0, 5_000L)));
         assertThat(degraded().segments()).containsExactly(0, 1);
-        assertThat(degraded().sentences())
+        assertThat(degraded().warnings())
                 .hasSize(2)
                 .anySatisfy(text -> assertThat(text).contains("node c is up but not ready", "[1]"))
                 .noneMatch(text -> text.contains("no majority"));
@@ -126,11 +126,11 @@ final class NextMoveTest {
         silent("c", 1_000);
         nodes.remove("d");
         assertThat(degraded().segments()).containsExactly(0, 1);
-        assertThat(degraded().sentences())
+        assertThat(degraded().warnings())
                 .anySatisfy(text -> assertThat(text)
                         .contains("segments [1]", "fewer voting replicas", "b, c", "nexus remove --dead"));
         up("b", 0);
-        assertThat(degraded().sentences())
+        assertThat(degraded().warnings())
                 .as("its turn comes")
                 .noneMatch(text -> text.contains("fewer voting replicas"));
     }
@@ -165,7 +165,7 @@ final class NextMoveTest {
     @Test
     void joiningNode_isActiveWhenItsCopiesAreLevel() {
         changes = changes.with("d", NodeStanding.JOINING);
-        nodes.put("d", new NodeSight(State.UP, 0, Set.of(), Map.of(0, 5_000L)));
+        nodes.put("d", new NodeView(State.UP, 0, Set.of(), Map.of(0, 5_000L)));
         assertThat(progress()).isEmpty();
         up("d");
         assertThat(progress()).contains(new MarkNode("d", NodeStanding.JOINING, NodeStanding.ACTIVE));
@@ -214,7 +214,7 @@ final class NextMoveTest {
         changes = changes.with("d", NodeStanding.ACTIVE);
         shutOut.add("d");
         assertThat(progress()).contains(new AdvanceMove(1, Phase.SWITCH, true));
-        assertThat(degraded().sentences()).singleElement().asString().contains("node d answers", "Raft port, d:3");
+        assertThat(degraded().warnings()).singleElement().asString().contains("node d answers", "Raft port, d:3");
         members.put(1, Set.of("d", "b", "c"));
         assertThat(progress()).as("it is in").contains(new AdvanceMove(1, Phase.SWITCH, false));
     }
@@ -259,12 +259,12 @@ final class NextMoveTest {
         for (int segment : hosted) {
             groups.add(segment);
         }
-        nodes.put(node, new NodeSight(State.UP, 0, groups, Map.of(0, 5_000L, 1, 5_000L)));
+        nodes.put(node, new NodeView(State.UP, 0, groups, Map.of(0, 5_000L, 1, 5_000L)));
     }
 
     private void silent(String node, long millis) {
-        NodeSight seen = nodes.get(node);
-        nodes.put(node, new NodeSight(State.DOWN, millis, seen.hosted(), seen.copies()));
+        NodeView seen = nodes.get(node);
+        nodes.put(node, new NodeView(State.DOWN, millis, seen.hosted(), seen.replicaSeqs()));
     }
 
     private static ClusterPlan plan(String... names) {

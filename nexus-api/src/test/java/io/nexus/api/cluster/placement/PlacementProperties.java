@@ -145,7 +145,7 @@ final class PlacementProperties {
                 .as("none is one member short, and the pools that are away are told")
                 .satisfies(degraded -> {
                     assertThat(degraded.segments()).isEmpty();
-                    assertThat(degraded.sentences()).singleElement().asString().contains("only it serves segments [7]");
+                    assertThat(degraded.warnings()).singleElement().asString().contains("only it serves segments [7]");
                 });
     }
 

@@ -18,9 +18,9 @@ final class SeatKeeperFoundingTest extends KeptSeats {
     @Test
     void establish_founding_createsEveryGroupWithItsMembers() {
         identity.accept(founding);
-        identity.inForce();
+        identity.markCommitted();
         create();
-        CompletableFuture<Void> established = keeper.establish(disk);
+        CompletableFuture<Void> established = keeper.createInitialGroups(disk);
         disk.runAll();
         assertThat(established).isCompleted();
         assertThat(done).hasSize(13).first().asString().startsWith("create 0 [").contains(SELF);
@@ -31,12 +31,12 @@ final class SeatKeeperFoundingTest extends KeptSeats {
     @Test
     void establish_newerPlanIsKnown_stillFoundsWithTheFoundingMembers() {
         identity.accept(founding);
-        identity.inForce();
+        identity.markCommitted();
         create();
         String lost = founding.nodes().get(1).nodeId();
         record(TestPlans.replaced(founding, lost, TestPlans.entry("m1:9002")), 5);
         layout.refresh();
-        CompletableFuture<Void> established = keeper.establish(disk);
+        CompletableFuture<Void> established = keeper.createInitialGroups(disk);
         disk.runAll();
         assertThat(established).isCompleted();
         assertThat(done).hasSize(13).allMatch(each -> each.contains(lost));
@@ -45,9 +45,9 @@ final class SeatKeeperFoundingTest extends KeptSeats {
 
     @Test
     void establish_replacing_createsEmptyGroups() {
-        identity.replace(founding);
+        identity.joinRunningCluster(founding);
         create();
-        keeper.establish(disk);
+        keeper.createInitialGroups(disk);
         disk.runAll();
         assertThat(done).hasSize(13).allMatch(each -> each.startsWith("empty "));
         assertThat(identity.stage()).isEqualTo(BootstrapStage.FOUNDED);
@@ -56,10 +56,10 @@ final class SeatKeeperFoundingTest extends KeptSeats {
     @Test
     void establish_aGroupFails_isNotFounded() {
         identity.accept(founding);
-        identity.inForce();
+        identity.markCommitted();
         operation = CompletableFuture.failedFuture(new IllegalStateException("disk full"));
         create();
-        CompletableFuture<Void> established = keeper.establish(disk);
+        CompletableFuture<Void> established = keeper.createInitialGroups(disk);
         disk.runAll();
         assertThat(established).isCompletedExceptionally();
         assertThat(identity.stage()).isEqualTo(BootstrapStage.FORMING);
@@ -72,10 +72,10 @@ final class SeatKeeperFoundingTest extends KeptSeats {
         founded();
         hostAll(-1);
         groups.leads(0, 1, SELF, founding.seats().get(0));
-        keeper.look();
+        keeper.reconcile();
         assertThat(commands).containsExactly(new Command.FoundCluster(founding));
         record(founding, 1);
-        keeper.look();
+        keeper.reconcile();
         assertThat(commands).hasSize(1);
         assertThat(keeper.problems()).isEmpty();
     }
@@ -86,7 +86,7 @@ final class SeatKeeperFoundingTest extends KeptSeats {
         hostAll(-1);
         outcome = Outcome.Rejected.because(Reason.INVALID_FIELD, "another cluster");
         groups.leads(0, 1, SELF, founding.seats().get(0));
-        keeper.look();
+        keeper.reconcile();
         assertThat(keeper.problems())
                 .singleElement()
                 .asString()

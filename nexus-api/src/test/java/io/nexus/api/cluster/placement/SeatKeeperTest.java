@@ -21,12 +21,12 @@ final class SeatKeeperTest extends KeptSeats {
     void look_newSeat_createsAnEmptyMemberOnce() {
         founded();
         hostAll(3);
-        identity.keepGroups(
+        identity.storeGroups(
                 identity.groups().stream().filter(segment -> segment != 3).toList());
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).containsExactly("empty 3");
         groups.follows(3, 0, null, List.of());
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).hasSize(1);
         assertThat(identity.groups()).contains(3);
     }
@@ -35,8 +35,8 @@ final class SeatKeeperTest extends KeptSeats {
     void look_groupThatWasHereIsGone_isNeverMadeAnew() {
         founded();
         hostAll(3);
-        keeper.look();
-        keeper.look();
+        keeper.reconcile();
+        keeper.reconcile();
         assertThat(done).isEmpty();
         assertThat(keeper.problems()).singleElement().asString().contains("[3]", "empty the whole data directory");
     }
@@ -45,13 +45,13 @@ final class SeatKeeperTest extends KeptSeats {
     void look_oneOperationAtATime() {
         founded();
         hostAll(3);
-        identity.keepGroups(List.of());
+        identity.storeGroups(List.of());
         operation = new CompletableFuture<>();
-        keeper.look();
-        keeper.look();
+        keeper.reconcile();
+        keeper.reconcile();
         assertThat(done).containsExactly("empty 3");
         operation.complete(null);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).hasSize(2);
     }
 
@@ -63,20 +63,20 @@ final class SeatKeeperTest extends KeptSeats {
         NodeEntry fresh = TestPlans.entry(lost.peerAddr());
         record(TestPlans.replaced(founding, lost.nodeId(), fresh), 2);
         groups.leads(4, 6, SELF, founding.seats().get(4));
-        watch.watch(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
-        keeper.look();
+        watch.setPeers(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
+        keeper.reconcile();
         assertThat(done).as("it was not heard of").isEmpty();
         report(fresh.nodeId(), Set.of(1, 2), Map.of());
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).as("its group does not run").isEmpty();
         report(fresh.nodeId(), Set.of(1, 2, 4), Map.of());
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).as("the third member was not heard of").isEmpty();
         reportCopy(founding.nodes().get(0).nodeId(), 4, false);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).as("the third member has no rows yet").isEmpty();
         reportCopy(founding.nodes().get(0).nodeId(), 4, true);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).containsExactly("replace 4 " + lost.nodeId() + " by " + fresh.nodeId());
     }
 
@@ -90,13 +90,13 @@ final class SeatKeeperTest extends KeptSeats {
         List<String> members = new ArrayList<>(founding.seats().get(4));
         members.add(fresh.nodeId());
         groups.leads(4, 6, SELF, members);
-        watch.watch(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
+        watch.setPeers(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
         report(fresh.nodeId(), Set.of(4), Map.of());
         reportCopy(founding.nodes().get(0).nodeId(), 4, true);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).as("the new member pulls its rows").isEmpty();
         reportCopy(fresh.nodeId(), 4, true);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).containsExactly("drop 4 " + lost.nodeId());
     }
 
@@ -120,14 +120,14 @@ final class SeatKeeperTest extends KeptSeats {
                 6,
                 SELF,
                 Stream.concat(staying.stream(), Stream.of("lost-1", "lost-2")).toList());
-        watch.watch(seats.get(4));
+        watch.setPeers(seats.get(4));
         fresh.forEach(node -> report(node, Set.of(4), Map.of()));
         reportCopy(staying.get(0), 4, true);
         reportCopy(staying.get(1), 4, false);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).as("one that answers has no rows yet").isEmpty();
         reportCopy(staying.get(1), 4, true);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).containsExactly("replace 4 lost-1 by " + fresh.get(0));
     }
 
@@ -143,10 +143,10 @@ final class SeatKeeperTest extends KeptSeats {
         seats.set(4, List.of(SELF, founding.nodes().get(1).nodeId(), fresh.nodeId()));
         record(TestPlans.next(founding, nodes, seats), 2);
         groups.leads(4, 6, SELF, List.of(SELF, moves, "z-lost"));
-        watch.watch(List.of(moves, fresh.nodeId()));
+        watch.setPeers(List.of(moves, fresh.nodeId()));
         reportCopy(moves, 4, true);
         report(fresh.nodeId(), Set.of(4), Map.of());
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).containsExactly("replace 4 z-lost by " + fresh.nodeId());
     }
 
@@ -157,11 +157,11 @@ final class SeatKeeperTest extends KeptSeats {
         String other = founding.nodes().get(1).nodeId();
         reseat(4, List.of(founding.nodes().get(0).nodeId(), other));
         groups.leads(4, 6, SELF, founding.seats().get(4));
-        watch.watch(List.of(other));
-        keeper.look();
+        watch.setPeers(List.of(other));
+        keeper.reconcile();
         assertThat(done).as("nobody is known to have the rows").isEmpty();
         reportCopy(other, 4, true);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).containsExactly("transfer 4 " + other);
     }
 
@@ -172,14 +172,14 @@ final class SeatKeeperTest extends KeptSeats {
         NodeEntry other = founding.nodes().get(1);
         reseat(4, List.of(SELF, other.nodeId()));
         groups.leads(4, 6, SELF, List.of(SELF));
-        watch.watch(List.of(other.nodeId()));
+        watch.setPeers(List.of(other.nodeId()));
         report(other.nodeId(), Set.of(4), Map.of());
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).containsExactly("add 4 " + other.nodeId());
         done.clear();
         reseat(4, List.of(SELF));
         groups.leads(4, 6, SELF, List.of(SELF, other.nodeId()));
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).containsExactly("drop 4 " + other.nodeId());
     }
 
@@ -187,9 +187,9 @@ final class SeatKeeperTest extends KeptSeats {
     void look_othersDoNotKnowThisNode_isAProblem() {
         founded();
         hostAll(-1);
-        watch.watch(List.of(founding.nodes().get(1).nodeId()));
-        watch.missed(founding.nodes().get(1).nodeId(), "node x is not in the roster of plan version 9");
-        keeper.look();
+        watch.setPeers(List.of(founding.nodes().get(1).nodeId()));
+        watch.recordFailure(founding.nodes().get(1).nodeId(), "node x is not in the roster of plan version 9");
+        keeper.reconcile();
         assertThat(keeper.problems()).singleElement().asString().contains("no longer a cluster member", "9");
     }
 
@@ -198,10 +198,10 @@ final class SeatKeeperTest extends KeptSeats {
         founded();
         hostAll(-1);
         record(TestPlans.next(founding, founding.nodes(), founding.seats()), 2);
-        watch.watch(List.of(founding.nodes().get(1).nodeId()));
-        watch.missed(
+        watch.setPeers(List.of(founding.nodes().get(1).nodeId()));
+        watch.recordFailure(
                 founding.nodes().get(1).nodeId(), "node x is not in the roster of plan version 1: was it removed?");
-        keeper.look();
+        keeper.reconcile();
         assertThat(keeper.problems()).isEmpty();
     }
 
@@ -211,7 +211,7 @@ final class SeatKeeperTest extends KeptSeats {
         hostAll(-1);
         record(founding, 2);
         groups.leads(4, 6, SELF, founding.seats().get(4));
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).isEmpty();
         assertThat(keeper.problems()).isEmpty();
     }
@@ -225,24 +225,24 @@ final class SeatKeeperTest extends KeptSeats {
         seats.set(
                 4, seats.get(4).stream().filter(member -> !member.equals(SELF)).toList());
         record(TestPlans.next(founding, founding.nodes(), seats), 2);
-        watch.watch(List.of(other));
-        report(other, Set.of(4), Map.of(4, new PeerReport.Led(6, false)));
-        keeper.look();
-        keeper.look();
+        watch.setPeers(List.of(other));
+        report(other, Set.of(4), Map.of(4, new PeerReport.Leadership(6, false)));
+        keeper.reconcile();
+        keeper.reconcile();
         assertThat(done).as("the plan may be old").isEmpty();
         freshness.observe(0, 1, 2, now);
-        report(other, Set.of(4), Map.of(4, new PeerReport.Led(6, true)));
-        keeper.look();
-        keeper.look();
+        report(other, Set.of(4), Map.of(4, new PeerReport.Leadership(6, true)));
+        keeper.reconcile();
+        keeper.reconcile();
         assertThat(done).as("the leader still counts on this member").isEmpty();
-        report(other, Set.of(4), Map.of(4, new PeerReport.Led(0, false)));
-        keeper.look();
+        report(other, Set.of(4), Map.of(4, new PeerReport.Leadership(0, false)));
+        keeper.reconcile();
         assertThat(done).as("a leader of the past").isEmpty();
-        report(other, Set.of(4), Map.of(4, new PeerReport.Led(6, false)));
-        keeper.look();
+        report(other, Set.of(4), Map.of(4, new PeerReport.Leadership(6, false)));
+        keeper.reconcile();
         assertThat(done).containsExactly("remove 4");
         groups.gone(4);
-        keeper.look();
+        keeper.reconcile();
         assertThat(identity.groups()).doesNotContain(4);
         assertThat(keeper.problems()).isEmpty();
     }
@@ -256,18 +256,18 @@ final class SeatKeeperTest extends KeptSeats {
         record(TestPlans.replaced(founding, lost.nodeId(), fresh), 2);
         groups.leads(4, 6, SELF, founding.seats().get(4));
         groups.leads(7, 6, SELF, founding.seats().get(7));
-        watch.watch(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
+        watch.setPeers(List.of(fresh.nodeId(), founding.nodes().get(0).nodeId()));
         report(fresh.nodeId(), Set.of(4, 7), Map.of());
-        PeerReport.Copy copy = new PeerReport.Copy(1, 7, true, null, 1);
-        watch.answered(new PeerReport(
+        PeerReport.Replica copy = new PeerReport.Replica(1, 7, true, null, 1);
+        watch.recordReply(new PeerReport(
                 founding.nodes().get(0).nodeId(), now, Set.of(4, 7), Map.of(), Map.of(4, copy, 7, copy)));
         operation = CompletableFuture.failedFuture(new IllegalStateException("no connection"));
-        keeper.look();
+        keeper.reconcile();
         assertThat(keeper.warnings()).singleElement().asString().contains("segment 4", "no connection");
         assertThat(keeper.problems()).isEmpty();
         for (int turn = 0; turn < 2; turn++) {
             now += TimeUnit.SECONDS.toNanos(2);
-            keeper.look();
+            keeper.reconcile();
         }
         assertThat(done).hasSize(3);
         assertThat(done.get(0)).startsWith("replace 4").isEqualTo(done.get(2));
@@ -275,7 +275,7 @@ final class SeatKeeperTest extends KeptSeats {
         groups.gone(4);
         groups.gone(7);
         now += TimeUnit.SECONDS.toNanos(2);
-        keeper.look();
+        keeper.reconcile();
         assertThat(keeper.warnings()).isEmpty();
     }
 
@@ -283,7 +283,7 @@ final class SeatKeeperTest extends KeptSeats {
     void look_thisNodeWasReplaced_touchesNothing() {
         founded();
         record(TestPlans.replaced(founding, SELF, TestPlans.entry("n0:9002")), 2);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).isEmpty();
         assertThat(keeper.problems()).singleElement().asString().contains("no longer a cluster member");
     }
@@ -292,15 +292,15 @@ final class SeatKeeperTest extends KeptSeats {
     void look_operationFails_isAProblemUntilItSucceeds() {
         founded();
         hostAll(3);
-        identity.keepGroups(List.of());
+        identity.storeGroups(List.of());
         operation = CompletableFuture.failedFuture(new IllegalStateException("no space"));
-        keeper.look();
+        keeper.reconcile();
         assertThat(keeper.problems()).singleElement().asString().contains("segment 3", "no space");
         operation = CompletableFuture.completedFuture(null);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).as("it rests first").hasSize(1);
         now += TimeUnit.SECONDS.toNanos(2);
-        keeper.look();
+        keeper.reconcile();
         assertThat(done).hasSize(2);
         assertThat(keeper.problems()).isEmpty();
     }

@@ -63,6 +63,6 @@ final class ShutOutTest {
     }
 
     private Set<String> look(ClusterChanges changes) {
-        return shutOut.look(changes, members, Duration.ofMinutes(minute).toNanos());
+        return shutOut.update(changes, members, Duration.ofMinutes(minute).toNanos());
     }
 }

@@ -26,7 +26,7 @@ final class RingPlannerProperties {
             for (int segments : SEGMENTS) {
                 List<String> roster = roster(nodes);
                 int members = 1 + random.nextInt(5);
-                assertSound(RingPlanner.seats(ring(roster), segments, members), roster, segments, members);
+                assertSound(RingPlanner.assign(ring(roster), segments, members), roster, segments, members);
             }
         }
     }
@@ -35,9 +35,9 @@ final class RingPlannerProperties {
     void seats_rosterInAnyOrder_areTheSame() {
         for (int round = 0; round < ROUNDS; round++) {
             List<String> roster = roster(7);
-            List<List<String>> seats = RingPlanner.seats(ring(roster), 24, 3);
+            List<List<String>> seats = RingPlanner.assign(ring(roster), 24, 3);
             Collections.shuffle(roster, random);
-            assertThat(RingPlanner.seats(ring(roster), 24, 3)).as(note()).isEqualTo(seats);
+            assertThat(RingPlanner.assign(ring(roster), 24, 3)).as(note()).isEqualTo(seats);
         }
     }
 
@@ -45,7 +45,7 @@ final class RingPlannerProperties {
     void seats_sharesNotReached_followTheRing() {
         List<String> roster = roster(5);
         HashRing ring = ring(roster);
-        List<List<String>> seats = RingPlanner.seats(ring, 1, 3);
+        List<List<String>> seats = RingPlanner.assign(ring, 1, 3);
         assertThat(seats.get(1)).as(note()).isEqualTo(ring.clockwiseFrom(0).subList(0, 3));
         assertThat(seats.get(0)).as(note()).isEqualTo(ring.clockwiseFrom(0));
     }
@@ -54,8 +54,8 @@ final class RingPlannerProperties {
     void seats_unchangedRoster_stay() {
         for (int nodes = 1; nodes <= 9; nodes++) {
             HashRing ring = ring(roster(nodes));
-            List<List<String>> seats = RingPlanner.seats(ring, 12, 3);
-            assertThat(RingPlanner.seats(ring, 12, 3, seats)).as(note()).isEqualTo(seats);
+            List<List<String>> seats = RingPlanner.assign(ring, 12, 3);
+            assertThat(RingPlanner.assign(ring, 12, 3, seats)).as(note()).isEqualTo(seats);
         }
     }
 
@@ -64,14 +64,14 @@ final class RingPlannerProperties {
         for (int round = 0; round < ROUNDS; round++) {
             int segments = SEGMENTS[random.nextInt(SEGMENTS.length)];
             List<String> roster = roster(3 + random.nextInt(5));
-            List<List<String>> seats = RingPlanner.seats(ring(roster), segments, 3);
+            List<List<String>> seats = RingPlanner.assign(ring(roster), segments, 3);
             for (int change = 0; change < 8; change++) {
                 if (roster.size() > 3 && random.nextBoolean()) {
                     roster.remove(random.nextInt(roster.size()));
                 } else {
                     roster.add(new UUID(random.nextLong(), random.nextLong()).toString());
                 }
-                List<List<String>> next = RingPlanner.seats(ring(roster), segments, 3, seats);
+                List<List<String>> next = RingPlanner.assign(ring(roster), segments, 3, seats);
                 assertSound(next, roster, segments, 3);
                 assertThat(moved(seats, next)).as(note()).isLessThanOrEqualTo(needed(seats, roster, segments) + 1);
                 seats = next;
@@ -84,7 +84,7 @@ final class RingPlannerProperties {
         int surplus = 0;
         Map<String, Integer> loads = loads(seats);
         for (Map.Entry<String, Integer> load : loads.entrySet()) {
-            int share = roster.contains(load.getKey()) ? RingPlanner.seatShare(segments, 3, roster.size()) : 0;
+            int share = roster.contains(load.getKey()) ? RingPlanner.maxReplicasPerNode(segments, 3, roster.size()) : 0;
             surplus += Math.max(0, load.getValue() - share);
         }
         int least = segments * 3 / roster.size();
@@ -119,14 +119,15 @@ final class RingPlannerProperties {
         }
         assertThat(loads(seats).values())
                 .as(note())
-                .allSatisfy(
-                        load -> assertThat(load).isLessThanOrEqualTo(RingPlanner.seatShare(segments, wanted, nodes)));
+                .allSatisfy(load ->
+                        assertThat(load).isLessThanOrEqualTo(RingPlanner.maxReplicasPerNode(segments, wanted, nodes)));
         roster.forEach(node -> assertThat(loads(seats).getOrDefault(node, 0))
                 .as(note())
                 .isGreaterThanOrEqualTo(segments * Math.min(wanted, nodes) / nodes));
         assertThat(owned.values())
                 .as(note())
-                .allSatisfy(load -> assertThat(load).isLessThanOrEqualTo(RingPlanner.ownerShare(segments, nodes)));
+                .allSatisfy(
+                        load -> assertThat(load).isLessThanOrEqualTo(RingPlanner.maxLeadersPerNode(segments, nodes)));
     }
 
     private static Map<String, Integer> loads(List<List<String>> seats) {

@@ -106,7 +106,7 @@ public final class ServeCommand implements Callable<Integer> {
     }
 
     private static ExitCode exitCode(DataDirectoryException refused) {
-        return refused.byConfiguration() ? ExitCode.USAGE : ExitCode.STORAGE;
+        return refused.isConfigurationError() ? ExitCode.USAGE : ExitCode.STORAGE;
     }
 
     /** Ratis can wait for ever when it is closed in an unlucky moment; what was acknowledged is on disk anyway. */
