@@ -8,11 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a bulk response stream from a dedicated thread, which blocks while gRPC flow control allows no more data.
+ * The response stream of a bulk transfer. A dedicated thread sends it and blocks while the transport is full.
  *
  * <p>The call is aborted if the receiver accepts nothing for 30 seconds, because the data comes from a store snapshot
- * and an open snapshot holds back compaction. There is no overall timeout, because a slow receiver would have to start
- * again from the beginning.
+ * and an open snapshot holds back compaction. There is no limit on the total time, because a slow receiver would have
+ * to start again from the beginning.
  */
 public final class FlowControlledStream<T> {
     private static final Logger LOG = LoggerFactory.getLogger(FlowControlledStream.class);
@@ -23,13 +23,13 @@ public final class FlowControlledStream<T> {
     private final ServerCallStreamObserver<T> out;
     private final Object readiness = new Object();
 
-    /** Sends all messages of the stream. An exception ends the call with an error. */
+    /** Sends all messages of the call. An exception ends the call with an error. */
     @FunctionalInterface
     public interface Body {
         void send() throws InterruptedException;
     }
 
-    /** Must be called before the handler of the gRPC call returns. */
+    /** Wraps the stream. Must be called in the service method, while gRPC still accepts handlers. */
     public FlowControlledStream(ServerCallStreamObserver<T> out) {
         this.out = out;
         out.setOnReadyThreshold(READY_THRESHOLD_BYTES);
@@ -37,14 +37,14 @@ public final class FlowControlledStream<T> {
         out.setOnCancelHandler(this::wakeSender);
     }
 
-    /** Wakes the sending thread because the stream is writable or cancelled. Called on any thread. */
+    /** Wakes the sender when the transport is ready or the call is cancelled. Any thread. */
     private void wakeSender() {
         synchronized (readiness) {
             readiness.notifyAll();
         }
     }
 
-    /** Runs the body on the calling thread, then completes the call or ends it with the error. */
+    /** Runs the body on the calling thread, then completes the call or fails it with the body's error. */
     public void run(Body body) {
         try {
             body.send();
@@ -54,25 +54,25 @@ public final class FlowControlledStream<T> {
                 out.onError(e);
             }
         } catch (InterruptedException e) {
-            // Only a closing endpoint interrupts this thread, which then ends.
+            // Only the closing endpoint interrupts, and the thread then ends.
             Thread.currentThread().interrupt();
-            out.onError(status(Status.UNAVAILABLE, "the node is stopping"));
+            out.onError(status(Status.UNAVAILABLE, "The node is stopping."));
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("Failed to send a snapshot");
-            out.onError(status(Status.INTERNAL, "the snapshot could not be read"));
+            LOG.atError().setCause(e).log("Could not send a snapshot");
+            out.onError(status(Status.INTERNAL, "This node could not read the snapshot."));
         }
     }
 
-    /** Blocks until the stream is writable, then sends the message. Only the body may call this method. */
+    /** Sends a message, blocking until the transport is ready. Only the body may call this method. */
     public void send(T message) throws InterruptedException {
         long since = System.nanoTime();
         synchronized (readiness) {
             while (!out.isReady()) {
                 if (out.isCancelled()) {
-                    throw status(Status.CANCELLED, "the receiver cancelled the call");
+                    throw status(Status.CANCELLED, "The receiver cancelled the call.");
                 }
                 if (System.nanoTime() - since > STALL_TIMEOUT_NANOS) {
-                    throw status(Status.ABORTED, "the receiver stopped reading");
+                    throw status(Status.ABORTED, "The receiver is too slow: it accepted no data within the timeout.");
                 }
                 readiness.wait(POLL_INTERVAL_MILLIS);
             }

@@ -1,6 +1,6 @@
 package io.nexus.api.replication;
 
-/** Hears of copies on this node whose rows are not what their position says. Any thread; must not block. */
+/** Notified when the rows of a local replica do not match its position. Called on any thread; must not block. */
 @FunctionalInterface
 public interface CorruptionListener {
     void foundWrong(int segment);

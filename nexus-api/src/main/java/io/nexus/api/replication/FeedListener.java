@@ -7,34 +7,37 @@ import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
 import java.util.List;
 
 /**
- * Hears of everything that changes this node's copies: steps from the log or the feed, and whole installs. Called on
- * the writer's thread after the commit, in order for each stream: must not block and must not throw.
+ * Notified of every change to the local replicas: change sets from the Raft log or the feed, and snapshot installs.
+ * Called on the writer's thread after the commit, in order for each segment. Must not block or throw.
  */
 public interface FeedListener extends StepListener {
 
-    /** The segment's rows were replaced as a whole; its store has the new position. */
+    /** Called after all rows of the segment were replaced. Its store has the new position. */
     void onInstalled(int segment);
 
-    /** The segment's rows are not what the log made: nobody should copy them until the next install. */
+    /**
+     * Called when the segment's rows may differ from the log's result. Peers must not copy them until the next install.
+     */
     default void onSuspect(int segment) {}
 
     /**
-     * The segment's steps come from another node now.
+     * Called when the path on which the segment's change sets reach this node has changed.
      *
-     * @param via the nodes through which they come, a member of the segment first; empty while they come from nobody
+     * @param via the nodes on the path, starting with a voting replica; empty while there is no upstream
      */
     default void onUpstream(int segment, List<String> via) {}
 
     /**
-     * The stream went on without some of these rows, and those of its newer incarnation are about to take their place: what is
-     * only here has to be kept now. On a thread that may block; once more if replacing them fails.
+     * Called before rows of a newer incarnation replace a replica that may hold changes which that incarnation lacks.
+     * This is the last chance to save such changes. Runs on a thread that may block, and runs again if the replacement
+     * fails.
      *
-     * @param rows of this copy
-     * @param branches the stream's fork table now
+     * @param rows the local replica before the replacement
+     * @param branches the fork table of the newer incarnation
      */
     default void onLeaving(StoreSnapshot rows, Branches branches) {}
 
-    /** Tells each of them, in this order. */
+    /** Returns a listener that notifies the given listeners in order. */
     static FeedListener all(List<FeedListener> listeners) {
         List<FeedListener> targets = List.copyOf(listeners);
         return new FeedListener() {

@@ -16,7 +16,7 @@ import io.nexus.crdt.Verdict;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Between messages and values of the read side. Stateless. */
+/** Converts between the feed's protobuf messages and domain values. Stateless. */
 public final class FeedMapper {
     private FeedMapper() {}
 
@@ -44,7 +44,7 @@ public final class FeedMapper {
         };
     }
 
-    /** A verdict that this version does not know is one that gives no steps. */
+    /** Maps a verdict that this version does not know to NOT_HERE, which delivers no change sets. */
     public static Verdict verdict(TailBatch.Verdict verdict) {
         return switch (verdict) {
             case STEPS -> Verdict.STEPS;
@@ -73,17 +73,28 @@ public final class FeedMapper {
                 .build();
     }
 
-    /** @throws CorruptBytes if the chunk is not what was sent */
+    /**
+     * Decodes the rows of a chunk.
+     *
+     * @throws CorruptBytes if the checksum does not match
+     */
     public static List<RowChange> rows(CatchUpChunk chunk) {
         return RowCodec.decode(checked(chunk.getRows(), chunk.getCrc32C()));
     }
 
-    /** @throws CorruptBytes if the chunk is not what was sent */
+    /**
+     * Decodes the position in the last chunk.
+     *
+     * @throws CorruptBytes if the checksum does not match
+     */
     public static Position position(CatchUpChunk last) {
         return PositionCodec.decode(checked(last.getPosition(), last.getCrc32C()));
     }
 
-    /** True if who asks has the rows of this position, however far the log went on without changing any. */
+    /**
+     * Returns true if the requester already has the rows of this position. The log index is ignored, because the log
+     * can advance without changing a row.
+     */
     public static boolean isKnown(CatchUpRequest request, Position position) {
         if (request.getKnown().isEmpty()) {
             return false;
@@ -94,11 +105,15 @@ public final class FeedMapper {
                 && known.digest().equals(position.digest());
     }
 
-    /** @throws CorruptBytes if the bytes are not what was sent */
+    /**
+     * Returns the bytes after verifying their CRC32C.
+     *
+     * @throws CorruptBytes if the checksum does not match
+     */
     public static byte[] checked(ByteString part, int crc) {
         byte[] bytes = part.toByteArray();
         if (crc(bytes) != crc) {
-            throw new CorruptBytes("bytes with a wrong checksum");
+            throw new CorruptBytes("The received bytes do not match their checksum.");
         }
         return bytes;
     }

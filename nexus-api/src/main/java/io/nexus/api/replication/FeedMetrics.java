@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
-/** What the read side counts. Thread-safe. */
+/** The metrics of the feed, of repairs and of scrubbing. Thread-safe. */
 public final class FeedMetrics {
     private static final String LATENCY = "nexus_clset_sync_latency_seconds";
     private static final String ENTRIES = "nexus_clset_entries_total";
@@ -94,7 +94,7 @@ public final class FeedMetrics {
         scrubBytes.inc(bytes);
     }
 
-    /** @param share from 0 to 1 */
+    /** Registers the gauge for the scrubbed fraction of the segments, from 0 to 1. */
     public void scrubProgress(DoubleSupplier share) {
         meters.gauge(SCRUB_PROGRESS, share::getAsDouble);
     }

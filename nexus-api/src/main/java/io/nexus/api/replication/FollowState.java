@@ -3,12 +3,14 @@ package io.nexus.api.replication;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a followed stream is doing; a snapshot.
+ * The state of one read replica at one moment.
  *
- * @param live in step with an upstream
- * @param suspect the copy is not what the log made and waits to be repaired
- * @param superseded the stream left the copy's branch before its position: what it answers may have been undone
- * @param upstream node id; null while there is none
+ * @param live the replica is caught up with an upstream
+ * @param suspect the rows differ from the log's result and await repair
+ * @param superseded a recovery forked the segment before this replica's position, so it may show changes that were
+ *     undone
+ * @param catchingUp a snapshot transfer or a repair is in progress
+ * @param upstream the id of the node that feeds the replica, or null
  */
 public record FollowState(
         boolean live,
@@ -18,12 +20,12 @@ public record FollowState(
         @Nullable String upstream) {
     public static final FollowState NONE = new FollowState(false, false, false, false, null);
 
-    /** False for a copy that may be answered from only if nobody else can answer. */
+    /** Returns false if the replica may serve a read only when no other node can. */
     public boolean intact() {
         return !(suspect || superseded || catchingUp);
     }
 
-    /** In the words of the status page. */
+    /** Returns the state as the status page shows it. */
     public String condition() {
         if (suspect) {
             return "suspect";

@@ -7,13 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the other nodes last said of their copies, by heartbeat. Thread-safe, never blocks; may be old. */
+/**
+ * The replica positions that the other nodes last reported in their heartbeats. The values may be stale. Thread-safe
+ * and non-blocking.
+ */
 @FunctionalInterface
 public interface PeerProgress {
-    /** One row for each node that was heard of since this node started. */
+    /** Returns one entry for each node that has reported the segment since this node started. */
     List<Progress> of(int segment);
 
-    /** From the heartbeats. */
+    /** Returns a view of the heartbeat reports. */
     static PeerProgress from(PeerReports heartbeats) {
         return segment -> {
             List<Progress> heard = new ArrayList<>();
@@ -29,10 +32,10 @@ public interface PeerProgress {
     }
 
     /**
-     * A node's copy.
+     * The reported position of one node's replica.
      *
-     * @param live false while it is suspect or being replaced
-     * @param digest at this seq; null if not told
+     * @param live false while the replica is suspect or being replaced
+     * @param digest the digest at {@code seq}, or null if the node reported none
      */
     record Progress(
             String nodeId,

@@ -5,8 +5,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
 /**
- * Lets its thread read so many bytes per second on average and no more: checks and repairs must not take the disk from
- * those who serve. For one thread, which waits in {@link #accept}; an interrupt ends the reading.
+ * Limits the average rate at which one thread reads, so that scrubs and repairs leave disk bandwidth for client
+ * requests. The thread reports the bytes it read to {@link #accept}, which sleeps as needed and throws if the thread is
+ * interrupted. Not thread-safe.
  */
 public final class ReadRateLimiter implements IntConsumer {
     private static final int CHECK_BYTES = 64 << 10;
@@ -15,7 +16,7 @@ public final class ReadRateLimiter implements IntConsumer {
     private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final long bytesPerSecond;
-    /** How many times as long as it read it rests. */
+    /** The minimum pause, as a multiple of the time spent reading. */
     private final int rest;
 
     private long startedNanos = System.nanoTime();
@@ -23,7 +24,7 @@ public final class ReadRateLimiter implements IntConsumer {
     private long bytes;
     private int unchecked;
 
-    /** @param bytesPerSecond on average */
+    /** Creates a limiter for the given average rate. */
     public ReadRateLimiter(long bytesPerSecond) {
         this(bytesPerSecond, 0);
     }
@@ -33,12 +34,15 @@ public final class ReadRateLimiter implements IntConsumer {
         this.rest = rest;
     }
 
-    /** For what nobody waits for: also rests three times as long as it read, so that it takes a quarter of a core. */
+    /**
+     * Creates a limiter for background work. It also pauses three times as long as the thread read, which limits the
+     * thread to about a quarter of a CPU core.
+     */
     public static ReadRateLimiter inBackground(long bytesPerSecond) {
         return new ReadRateLimiter(bytesPerSecond, REST);
     }
 
-    /** Thrown out of a scan whose thread was interrupted. */
+    /** Aborts a scan whose thread was interrupted. */
     public static final class Interrupted extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
@@ -61,7 +65,7 @@ public final class ReadRateLimiter implements IntConsumer {
         checkInterrupt();
         long now = System.nanoTime();
         resumedNanos = now;
-        if (bytes >= bytesPerSecond) { // a second's worth: time that was not used is not saved up
+        if (bytes >= bytesPerSecond) { // Restart the average, so that unused time does not add up.
             startedNanos = now;
             bytes = 0;
         }

@@ -2,15 +2,15 @@ package io.nexus.api.replication;
 
 import org.jspecify.annotations.Nullable;
 
-/** How this node's copies of the segments are doing, hosted and followed alike. Thread-safe, never blocks. */
+/** The state of this node's voting replicas and read replicas. Thread-safe and non-blocking. */
 public interface ReplicaStates {
-    /** Null for a segment that is not followed here: its log writes it, or nobody does yet. */
+    /** Returns the state of a read replica, or null if the Raft log writes the segment or nothing writes it yet. */
     @Nullable
     FollowState state(int segment);
 
     /**
-     * Steps that another node said to have and this node has not; 0 while nobody was heard of. What was said may be
-     * older than this node's copy, never newer than the truth: the real lag may be larger.
+     * Returns the number of change sets that a peer has reported and this node lacks, or 0 if no peer has reported.
+     * Reports may be stale, so this is a lower bound.
      */
     long lag(int segment);
 }

@@ -10,15 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent steps of one stream with the rows as they were before, bounded by bytes and number; readers keep cursors.
- * Unlike the feed's ring it has what no step carries, and only rows that can be watched.
+ * A ring buffer of one segment's recent change sets for watchers, bounded by size and count. Readers keep their own
+ * cursors. Unlike the feed's ring, it holds only watchable rows, and it includes their previous values.
  *
- * <p>Threads: one writer appends, any thread reads; the lock is held for the copying of references only.
+ * <p>One thread appends, and any thread may read. The lock is held only to copy references.
  */
 final class ChangeRing {
     static final int STEPS_MAX = 16_384;
-    private static final int ROW_BYTES = 128; // most have less
-    private static final int SLOT_BYTES = 48; // of objects around the array, about
+    private static final int ROW_BYTES = 128; // An initial estimate; most rows are smaller.
+    private static final int SLOT_BYTES = 48; // The approximate object overhead of a slot.
 
     private final long bytesMax;
     private final int stepsMax;
@@ -28,17 +28,20 @@ final class ChangeRing {
     private long bytes;
     private int epoch;
 
-    /** @param stepsMax number of steps kept at most; the newest is kept whatever its size */
+    /** Creates an empty ring. The newest change set is always kept, even if it exceeds {@code bytesMax}. */
     ChangeRing(long bytesMax, int stepsMax) {
         this.bytesMax = bytesMax;
         this.stepsMax = stepsMax;
     }
 
-    /** One step. What was made of it is kept here by the serving thread, for all watchers. */
+    /** One change set. The serving thread caches its decoded form here, for all watchers. */
     static final class Slot {
         private static final Slot NONE = new Slot(List.of());
 
-        /** Key, value before and after of each row. One array, because many objects that live for seconds are what makes collections long. */
+        /**
+         * The key, old value and new value of each row. They share one array, because many objects that live for
+         * seconds lengthen garbage collection pauses.
+         */
         private final byte[] packed;
 
         @Nullable
@@ -80,10 +83,10 @@ final class ChangeRing {
     }
 
     /**
-     * How far the ring reaches at one moment.
+     * The extent of the ring at one moment.
      *
-     * @param oldest the steps after this seq are there
-     * @param epoch changes whenever the head jumped instead of moving by a step
+     * @param oldest the ring holds the change sets after this seq
+     * @param epoch incremented whenever the head jumps instead of advancing by one change set
      */
     record View(@Nullable Cursor head, long oldest, int epoch) {}
 
@@ -91,14 +94,14 @@ final class ChangeRing {
         return new View(head, head == null ? 0 : head.seq() - count, epoch);
     }
 
-    /** Where the store is when nobody has said so yet. */
+    /** Sets the initial head to the store's position. Does nothing if the ring has a head. */
     synchronized void open(Cursor at) {
         if (head == null) {
             head = at;
         }
     }
 
-    /** The store jumped here without steps. */
+    /** Empties the ring, because the store jumped to this position without change sets. */
     synchronized void reset(Cursor at) {
         while (count > 0) {
             evictOldest();
@@ -118,7 +121,7 @@ final class ChangeRing {
             reset(at.atSeq(at.seq() - 1));
         }
         if (slots.length == 0) {
-            slots = new Slot[stepsMax]; // most lone segments never have one
+            slots = new Slot[stepsMax]; // Allocated lazily: most single-replica segments never exist.
         }
         while (count > 0 && (count == slots.length || bytes + slot.bytes() > bytesMax)) {
             evictOldest();
@@ -129,7 +132,7 @@ final class ChangeRing {
         bytes += slot.bytes();
     }
 
-    /** The step of this seq; null if it is not here any more, or not yet. */
+    /** Returns the change set with this seq, or null if it was evicted or has not arrived. */
     synchronized @Nullable Slot at(long seq) {
         Cursor newest = head;
         return newest == null || seq > newest.seq() || seq <= newest.seq() - count ? null : slots[index(seq)];

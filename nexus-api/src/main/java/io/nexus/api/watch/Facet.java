@@ -3,7 +3,7 @@ package io.nexus.api.watch;
 import io.nexus.statemachine.model.Allocation;
 import java.util.List;
 
-/** A name under which watchers are found who may want a value. */
+/** A key of the {@link WatchIndex}: an attribute, such as a pool id, by which the watchers of a value are found. */
 record Facet(Kind kind, String name) {
     static final Facet ANY = new Facet(Kind.ANY, "");
 
@@ -15,7 +15,10 @@ record Facet(Kind kind, String name) {
         SUBTREE
     }
 
-    /** Every selector that wants the value has one of these as its {@link Selector#facet}. */
+    /**
+     * Returns the index keys of a value. Every selector that matches the value has one of them as its
+     * {@link Selector#facet}.
+     */
     static List<Facet> of(Watched value) {
         if (value instanceof Watched.Held held) {
             Allocation allocation = held.holding().allocation();

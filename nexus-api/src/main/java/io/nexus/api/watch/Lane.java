@@ -5,14 +5,14 @@ import io.nexus.crdt.Cursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the serving thread has looked into one stream's ring. Watchers read up to there and no further: up to there
- * they know which steps concern them. Serving thread only.
+ * The serving thread's position in one segment's {@link ChangeRing}. Watchers read no further than this, because only
+ * the change sets up to here have been matched against their filters. Serving thread only.
  */
 final class Lane {
     final int stream;
     final ChangeRing ring;
 
-    /** Null while the stream has no position on this node. */
+    /** Identifies the current branch. Null while the segment has no position on this node. */
     @Nullable
     Cursor branch;
 
@@ -24,7 +24,10 @@ final class Lane {
         this.ring = ring;
     }
 
-    /** Takes note of a ring that cannot be read on from here; why not, or null if it can. */
+    /**
+     * Checks whether the ring was reset or has evicted undispatched change sets, and if so skips to its head. Returns
+     * the cause of the gap, or null if there is none.
+     */
     @Nullable
     Cause jumped(ChangeRing.View view) {
         Cause why = epoch != view.epoch() ? Cause.REPLACED : dispatched < view.oldest() ? Cause.TOO_OLD : null;

@@ -3,9 +3,12 @@ package io.nexus.api.watch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What there is now, page by page. Blocks on disk. One thread at a time calls next; any thread may close. */
+/**
+ * Reads the current values page by page, and may block on disk. One thread at a time calls {@link #next}. Any thread
+ * may close the scan.
+ */
 interface Scan extends AutoCloseable {
-    /** The next page; null if there is nothing to read from, or the scan was closed. */
+    /** Returns the next page, or null if there is no data to read from or the scan was closed. */
     @Nullable
     Page next();
 
@@ -13,10 +16,10 @@ interface Scan extends AutoCloseable {
     void close();
 
     /**
-     * Some of what there is.
+     * One page of values.
      *
-     * @param seq of the stream whose rows all pages show; 0 where there is no such thing
-     * @param last nothing follows
+     * @param seq the segment's seq at the snapshot that all pages come from, or 0 if the source is not a segment
+     * @param last no page follows
      */
     record Page(List<Watched> found, long seq, boolean last) {}
 }

@@ -23,11 +23,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a filter wants of one segment as of one moment, page by page. Pools are told by the segment's own rows, which
- * are of the same moment.
+ * Reads the values that match a filter from one snapshot of a segment, page by page. Pool definitions come from the
+ * segment's own rows, so they belong to the same snapshot.
  */
 final class SegmentScan implements Scan {
-    /** Rows looked at for one page, and values in it. */
+    /** The limits on the rows examined for one page and, below, on the values in it. */
     private static final int ROWS_MAX = 4_096;
 
     static final int PAGE_MAX = 256;
@@ -45,8 +45,8 @@ final class SegmentScan implements Scan {
         this.filter = filter;
     }
 
-    /** Rows that begin with the prefix, from a key on. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** The rows whose key starts with {@code prefix}, from the key {@code from} on. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Range(byte[] prefix, byte[] from) {}
 
     @Override
@@ -75,7 +75,10 @@ final class SegmentScan implements Scan {
         return new Page(page, rows.position().seq(), found.isEmpty() && ranges.isEmpty());
     }
 
-    /** What must be read for the filter: nothing twice, and of a single subscriber or address no more than its rows. */
+    /**
+     * Plans the key ranges for the filter. No row is read twice, and a selector for one subscriber or address reads
+     * only its own rows.
+     */
     private void plan(StoreSnapshot rows) {
         rows.scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             PoolEntry pool = PoolRow.decode(value).entry();
@@ -142,7 +145,7 @@ final class SegmentScan implements Scan {
         }
     }
 
-    /** True for a single row of a pool of which all rows are read. */
+    /** Returns true for the key of a single allocation whose whole pool is read anyway. */
     private static boolean covered(byte[] prefix, TreeSet<byte[]> prefixes) {
         return RowKeys.isAllocation(prefix) && prefixes.contains(RowKeys.allocationsOf(RowKeys.instance(prefix)));
     }
@@ -151,7 +154,9 @@ final class SegmentScan implements Scan {
         return new Range(prefix, prefix);
     }
 
-    /** Rows looked at; what is left of the range goes back to the front. */
+    /**
+     * Reads from a range and returns the number of rows examined. The unread rest returns to the front of the queue.
+     */
     private int read(StoreSnapshot rows, Range range, int rowsMax) {
         int[] looked = {0};
         rows.scan(range.prefix, range.from, (key, value) -> {
@@ -166,7 +171,7 @@ final class SegmentScan implements Scan {
         return looked[0];
     }
 
-    /** Null: it says nothing to watchers. */
+    /** Returns the pool's threshold state, or null if the pool is unknown or has crossed no threshold. */
     private @Nullable Watched level(byte[] key, byte[] value) {
         PoolEntry pool = pools.get(RowKeys.instance(key));
         Watched.Level level = pool == null ? null : WatchHub.level(pool, value);
@@ -182,11 +187,11 @@ final class SegmentScan implements Scan {
         } else if (RowKeys.kind(key) == RowKeys.COUNTERS) {
             row = level(key, value);
         } else if (!UnitRow.isAllocation(value)) {
-            return; // somebody had it
+            return; // The unit is no longer allocated.
         } else {
             PoolEntry pool = pools.get(RowKeys.instance(key));
             if (pool == null) {
-                throw new IllegalStateException("an allocation without its pool");
+                throw new IllegalStateException("An allocation row has no pool row in its segment.");
             }
             row = WatchHub.held(pool, key, value);
         }

@@ -9,11 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watcher's place in one stream: what it has seen, and which steps after that concern it. While nothing concerns it,
- * its place moves with the lane and costs nothing.
+ * One watcher's cursor in one segment: the seq that it has seen, and the later change sets that may match its filter.
+ * While none match, the cursor advances with the dispatch cursor at no cost. Serving thread only.
  */
 final class SegmentTail implements WatchPart {
-    /** So many single steps are remembered; a watcher that is further behind looks at all steps from there on. */
+    /**
+     * The number of matching seqs that are tracked one by one. Beyond that they collapse into a range, the sweep, in
+     * which every change set is examined.
+     */
     private static final int MARKS_MAX = 64;
 
     private final Lane lane;
@@ -22,9 +25,9 @@ final class SegmentTail implements WatchPart {
     private final Deque<Long> marks = new ArrayDeque<>();
     private long sweepFrom = 1;
     private long sweepTo;
-    /** Everything up to here is told, or in the snapshot. */
+    /** Every change up to this seq has been sent or is in the snapshot. */
     private long base;
-    /** Of the token that is resumed, until this node has reached it. */
+    /** The position from the resume token, until this node has reached it. */
     private WatchToken.@Nullable Place awaited;
 
     private @Nullable SegmentScan scan;
@@ -35,12 +38,12 @@ final class SegmentTail implements WatchPart {
         this.filter = filter;
     }
 
-    /** Goes on after what this node has now. */
+    /** Starts after the last dispatched change set. */
     void fromHere() {
         base = lane.dispatched;
     }
 
-    /** Goes on after a token's place. */
+    /** Starts after the position from a resume token. */
     void resume(WatchToken.Place place) throws Fallen {
         awaited = place;
         base = place.seq();
@@ -50,7 +53,7 @@ final class SegmentTail implements WatchPart {
         settled();
     }
 
-    /** The lane has come to a step that concerns this watcher. */
+    /** Records that a dispatched change set may match this watcher's filter. */
     void addMatch(long seq) {
         if (marks.size() == MARKS_MAX) {
             sweepFrom = sweepTo < sweepFrom ? marks.getFirst() : sweepFrom;
@@ -103,7 +106,8 @@ final class SegmentTail implements WatchPart {
         ChangeRing.Slot step = lane.ring.at(seq);
         if (step == null) {
             throw new Fallen(
-                    Cause.TOO_OLD, "the watcher was too slow: this node has no longer the changes after its place");
+                    Cause.TOO_OLD,
+                    "The watcher read too slowly, and this node no longer has the changes after its position.");
         }
         for (WatchChange change : hub.decode(step)) {
             WatchChange seen = change.seenBy(filter);
@@ -113,7 +117,7 @@ final class SegmentTail implements WatchPart {
         }
     }
 
-    /** The next step to look at, 0 for none; it is never beyond the lane. */
+    /** Returns the next seq to examine, or 0 if there is none. It is never beyond the dispatch cursor. */
     private long next() {
         sweepFrom = Math.max(sweepFrom, base + 1);
         if (sweepFrom <= sweepTo) {
@@ -141,7 +145,7 @@ final class SegmentTail implements WatchPart {
         if (!place.sameBranch(here)) {
             throw new Fallen(
                     Cause.LOST_BRANCH,
-                    "segment " + lane.stream + " was rebuilt, perhaps without what this watcher has seen");
+                    "Segment " + lane.stream + " was rebuilt and may lack changes that this watcher has seen.");
         }
         if (lane.dispatched < place.seq()) {
             return false;
@@ -150,24 +154,24 @@ final class SegmentTail implements WatchPart {
         return true;
     }
 
-    /** Looks at every step from there to where the lane is. */
+    /** Schedules every change set from the given seq up to the dispatch cursor for examination. */
     private void sweepAll(long from) throws Fallen {
         awaited = null;
         sweepFrom = from;
         sweepTo = lane.dispatched;
         if (sweepFrom <= sweepTo && lane.ring.at(sweepFrom) == null) {
-            throw new Fallen(Cause.TOO_OLD, "this node has no longer the changes after the token");
+            throw new Fallen(Cause.TOO_OLD, "This node no longer has the changes after the resume token.");
         }
     }
 
-    /** The lane jumped: only who has told nothing of it yet can go on. */
+    /** Handles a gap in the segment's changes. Only a watcher that still waits for its resume position can continue. */
     void jumped(Cause why) throws Fallen {
         if (awaited == null) {
             throw new Fallen(
                     why,
                     why == Cause.TOO_OLD
-                            ? "this node was too slow: it has no longer all changes of segment " + lane.stream
-                            : "this node's copy of segment " + lane.stream + " was replaced");
+                            ? "This node fell behind and no longer has all changes of segment " + lane.stream + "."
+                            : "This node's replica of segment " + lane.stream + " was replaced.");
         }
     }
 

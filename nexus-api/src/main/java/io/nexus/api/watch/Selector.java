@@ -9,13 +9,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that is watched. What is null is not looked at.
+ * One criterion of a watch. A null component matches anything.
  *
- * @param allocations wants allocations
- * @param address one of those that are allocated
- * @param pools wants the configuration of pools
- * @param subtree wants the keys of this subtree, and no allocations or pools then
- * @param path of the subtree, or below the pool, decoded; all below it
+ * <p>Resume tokens contain a hash of {@link #toString}. Renaming this record or its components, or reordering them,
+ * therefore invalidates the tokens that clients hold.
+ *
+ * @param allocations matches allocations
+ * @param pools matches the configuration and threshold state of pools
+ * @param address matches the allocation that contains this address
+ * @param subtree matches keys of this subtree, and then no allocations or pools
+ * @param path the decoded path below the subtree or the pool; everything under it matches
  */
 record Selector(
         boolean allocations,
@@ -34,7 +37,7 @@ record Selector(
         return new Selector(true, true, pool, null, null, null, null, List.of());
     }
 
-    /** @param leaf below the pool; null: whatever there is of a pool but its allocations */
+    /** Selects one key of a pool, or, if {@code leaf} is null, all its keys. Allocations are not included. */
     static Selector ofPool(String pool, @Nullable String leaf) {
         return new Selector(false, true, pool, null, null, null, null, leaf == null ? List.of() : List.of(leaf));
     }
@@ -57,8 +60,8 @@ record Selector(
     }
 
     /**
-     * In an index, the most telling name that everything it wants has; see {@link Facet#of(Watched)}. An address of IPv6 is none: it
-     * may be inside of what is allocated.
+     * Returns the most selective index key that every matching value has (see {@link Facet#of(Watched)}). An IPv6
+     * address is no index key, because it may lie inside an allocated prefix.
      */
     Facet facet() {
         Prefix exact = address;
@@ -85,7 +88,7 @@ record Selector(
         return subtree != null && wants(value.path());
     }
 
-    /** @param key the subtree's name, and what follows it */
+    /** Matches a key whose first element is the subtree's name. */
     private boolean wants(List<String> key) {
         int last = 1 + path.size();
         return key.get(0).equals(subtree)

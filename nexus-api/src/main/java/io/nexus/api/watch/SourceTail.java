@@ -13,10 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A watcher's place in a subtree that is plugged in. */
+/**
+ * One watcher's cursor in a subtree with its own {@link ChangeSource}, such as the records. Serving thread only, except
+ * that its scans are read on a bulk thread.
+ */
 final class SourceTail implements WatchPart {
     private static final int PAGE_MAX = 256;
-    /** What was seen elsewhere and is not here by then may be lost. */
+    /** The time to wait for changes that the watcher has seen on another node. After that they may be lost. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Subtree subtree;
@@ -31,9 +34,9 @@ final class SourceTail implements WatchPart {
     private @Nullable Lacking lacking;
 
     /**
-     * At the end of the source.
+     * Creates a cursor at the source's current position.
      *
-     * @param paths what is watched, each with all below it
+     * @param paths the watched paths, each including everything under it
      */
     SourceTail(Subtree subtree, ChangeSource source, List<List<String>> paths, LongSupplier nanoTime) {
         this.subtree = subtree;
@@ -54,7 +57,7 @@ final class SourceTail implements WatchPart {
         behindNanos = nanoTime.getAsLong();
     }
 
-    /** There may be something new. */
+    /** Signals that the source may have new changes. */
     void woken() {
         more = true;
     }
@@ -62,7 +65,7 @@ final class SourceTail implements WatchPart {
     @Override
     public void snapshot() {
         close();
-        position = source.position(); // first: a change that the walk may or may not see is told again
+        position = source.position(); // Taken first, so that a change during the walk is also sent as a change.
         more = true;
         behind = false;
         scan = new Walk(paths);
@@ -103,7 +106,7 @@ final class SourceTail implements WatchPart {
         if (reading instanceof ChangeSource.Lost lost) {
             throw new Fallen(Cause.TOO_OLD, lost.why());
         }
-        more = !(reading instanceof ChangeSource.Behind); // else asked again when there is something new
+        more = !(reading instanceof ChangeSource.Behind); // If it is behind, retry after the next wake-up.
         if (!more && !behind) {
             behindNanos = nanoTime.getAsLong();
         }
@@ -111,7 +114,7 @@ final class SourceTail implements WatchPart {
         return reading;
     }
 
-    /** What was read on a bulk thread, if anything was. */
+    /** Consumes the page that a bulk thread has read, if there is one. */
     private void take(Lacking open, List<WatchChange> told) {
         ChangeSource.Changes read = open.read;
         open.read = null;
@@ -162,7 +165,7 @@ final class SourceTail implements WatchPart {
 
     private void checkPatience() throws Fallen {
         if (behind && nanoTime.getAsLong() - behindNanos > PATIENCE_NANOS) {
-            throw new Fallen(Cause.NODE_BEHIND, "this node does not have all that the watcher has seen");
+            throw new Fallen(Cause.NODE_BEHIND, "This node does not have all the changes that the watcher has seen.");
         }
     }
 
@@ -185,7 +188,10 @@ final class SourceTail implements WatchPart {
         }
     }
 
-    /** What this watcher lacks who comes from elsewhere. Its pages are changes: {@link #changes} tells them. */
+    /**
+     * Reads the changes missed by a watcher that resumes from another node or an earlier run. Its pages are empty: the
+     * data is kept here and sent by {@link #changes}.
+     */
     private static final class Lacking implements Scan {
         private final ChangeSource.Rest rest;
         private ChangeSource.@Nullable Changes read;
@@ -206,11 +212,16 @@ final class SourceTail implements WatchPart {
         }
     }
 
-    /** Depth first; a page may be short, or empty, so that its work is bounded. */
+    /** Reads the watched paths depth first. A page may be short or empty, which bounds the work per page. */
     private final class Walk implements Scan {
         private final Deque<Step> steps = new ArrayDeque<>();
 
-        /** @param after null: its own value first, and what lies below it only if it has none */
+        /**
+         * A path that remains to be read.
+         *
+         * @param after the page token for listing its children. If it is null, the path's own value is read first, and
+         *     the children are listed only if there is none.
+         */
         private record Step(List<String> path, @Nullable String after) {}
 
         Walk(List<List<String>> paths) {
@@ -265,7 +276,7 @@ final class SourceTail implements WatchPart {
 
         @Override
         public void close() {
-            // Holds nothing.
+            // The walk holds no resources.
         }
     }
 }

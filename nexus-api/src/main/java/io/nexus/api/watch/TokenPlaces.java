@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The places of a watcher, as its parts tell them, on their way into a token. Serving thread only. */
+/** Collects the positions of a watcher's cursors and encodes them as a resume token. Serving thread only. */
 final class TokenPlaces {
     private final WatchToken.Place[] places;
     private final Map<String, String> positions = new TreeMap<>();

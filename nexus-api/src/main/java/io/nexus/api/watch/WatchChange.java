@@ -3,29 +3,31 @@ package io.nexus.api.watch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to one key.
+ * The change of one key.
  *
- * @param now null: the key is gone
- * @param before what was there, where it is gone or belongs to somebody else now; null if there was nothing, or if it is
- *     not known
+ * @param now the new value, or null if the key was removed
+ * @param before the old value if the key was removed or now has another holder; null if there was none or it is unknown
  */
 public record WatchChange(
         String key, @Nullable Watched now, @Nullable Watched before) {
     static WatchChange of(@Nullable Watched now, @Nullable Watched before) {
         Watched any = now != null ? now : before;
         if (any == null) {
-            throw new IllegalArgumentException("a change of nothing");
+            throw new IllegalArgumentException("A change needs an old or a new value.");
         }
         return new WatchChange(any.key(), now, before);
     }
 
-    /** See {@link Watched#instance}. */
+    /** Returns the pool instance of the changed value; see {@link Watched#instance}. */
     public int instance() {
         Watched any = now != null ? now : before;
         return any == null ? 0 : any.instance();
     }
 
-    /** The same as somebody sees it who watches only some keys; null if he does not see it at all. */
+    /**
+     * Returns the change as a watcher with this filter sees it, or null if it does not match. If only the old value
+     * matches, the watcher sees a removal.
+     */
     @Nullable
     WatchChange seenBy(WatchFilter filter) {
         Watched current = now;

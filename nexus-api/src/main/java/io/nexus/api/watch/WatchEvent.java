@@ -2,7 +2,7 @@ package io.nexus.api.watch;
 
 import java.util.List;
 
-/** What a watcher is told; see {@code nexus/v1/watch.proto} for how he should take it. */
+/** An event for a watcher. {@code nexus/v1/watch.proto} describes how a client handles each kind. */
 public sealed interface WatchEvent {
     record Snapshot(List<Watched> entries) implements WatchEvent {
         public Snapshot {
@@ -18,12 +18,12 @@ public sealed interface WatchEvent {
         }
     }
 
-    /** @param stalenessMillis -1: unknown */
+    /** Carries a current resume token and the staleness of the watched data, which is -1 if it is unknown. */
     record Progress(long stalenessMillis) implements WatchEvent {}
 
     record Resync(Cause cause, String message, boolean snapshotFollows) implements WatchEvent {}
 
-    /** Why a watch cannot go on from where it was. */
+    /** The reason why a watch cannot continue from its position. */
     enum Cause {
         TOO_OLD,
         LOST_BRANCH,

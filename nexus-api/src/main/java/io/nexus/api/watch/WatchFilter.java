@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What one watcher watches: anything that one of the selectors wants. */
+/** The filter of one watch. A value matches if any of the selectors matches it. */
 record WatchFilter(List<Selector> selectors) {
     static final int NAMES_MAX = 1_000;
     private static final String PREFIXES = "prefixes";
-    /** The subtree of their records. */
+    /** The subtree with the subscribers' records. */
     private static final String SUBSCRIBERS = "subscribers";
 
     WatchFilter {
@@ -27,17 +27,18 @@ record WatchFilter(List<Selector> selectors) {
     }
 
     /**
-     * From what a caller named.
+     * Validates a request and builds its filter.
      *
-     * @param subtrees names of those plugged in that can be watched
-     * @throws ProblemException naming the field
+     * @param subtrees the names of the subtrees that have a change source
+     * @throws ProblemException naming the invalid field
      */
     static WatchFilter of(Watches.Request request, Set<String> subtrees) {
         int names = request.pools().size()
                 + request.subscribers().size()
                 + request.prefixes().size();
         if (names > NAMES_MAX) {
-            throw wrong(PREFIXES, "together with pools and subscribers there are more than " + NAMES_MAX);
+            throw wrong(
+                    PREFIXES, "A watch may name at most " + NAMES_MAX + " pools, subscribers and prefixes in total.");
         }
         List<Selector> selectors = new ArrayList<>();
         for (String pool : request.pools()) {
@@ -66,7 +67,7 @@ record WatchFilter(List<Selector> selectors) {
         return false;
     }
 
-    /** What is watched of a subtree. */
+    /** Returns the watched paths of a subtree. */
     List<List<String>> pathsOf(String subtree) {
         return selectors.stream()
                 .filter(selector -> subtree.equals(selector.subtree()))
@@ -74,7 +75,10 @@ record WatchFilter(List<Selector> selectors) {
                 .toList();
     }
 
-    /** The same for the same filter on any node; hardly ever for another one. */
+    /**
+     * Returns a hash for resume tokens. It is the same for the same filter on every node, and rarely for another
+     * filter.
+     */
     int fold() {
         return selectors.stream().map(Selector::toString).sorted().toList().hashCode();
     }
@@ -133,20 +137,20 @@ record WatchFilter(List<Selector> selectors) {
         };
     }
 
-    /** @param at which element is the address, if there are so many */
+    /** Restricts the selector to the address at the given index of the path, if the path is that long. */
     private static Selector at(Selector selector, List<String> path, int at, String text) {
         if (path.size() <= at) {
             return selector;
         }
         Parsed<Prefix> address = AddressText.parseAddress(path.get(at));
         if (path.size() > at + 1 || !address.isOk()) {
-            throw wrong(PREFIXES, text + " does not end with an address");
+            throw wrong(PREFIXES, "The key " + text + " does not end with an address.");
         }
         return selector.at(selector.space(), address.get());
     }
 
     private static ProblemException unwatchable(String text) {
-        return wrong(PREFIXES, "nothing can be watched at " + text);
+        return wrong(PREFIXES, "Nothing can be watched at " + text + ".");
     }
 
     private static void reject(String field, @Nullable String problem) {

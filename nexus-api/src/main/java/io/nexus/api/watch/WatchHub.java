@@ -31,13 +31,15 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent changes of all streams of this node, hosted and followed alike. A commit is told twice: by the store, with
- * the rows before, and as a step, when the pool directory has heard of it; readers see it then.
+ * Keeps the recent watchable changes of all local replicas, both voting and read replicas.
  *
- * <p>Threads: each stream's writer writes; any thread reads; never blocks.
+ * <p>Each commit is reported twice. The store first reports the rows with their previous values. The change set follows
+ * once the pool directory has processed it, and only then can watchers read the commit.
+ *
+ * <p>Each segment's writer thread appends, and any thread may read. No method blocks.
  */
 public final class WatchHub implements CommitListener, FeedListener {
-    /** Changes of all streams that are kept as objects. */
+    /** The number of decoded changes that are cached, over all segments. */
     private static final int DECODED_MAX = 16_384;
 
     private final NodeStore store;
@@ -51,9 +53,12 @@ public final class WatchHub implements CommitListener, FeedListener {
     private record Committed(Position after, List<RowUpdate> rows) {}
 
     /**
-     * @param streams number of the ring's segments and the meta group; lone segments may come later
-     * @param pools must hear of every step before this does
-     * @param windowBytes for the recent steps of these streams together; each lone one may have as much as they
+     * Creates the hub.
+     *
+     * @param streams the number of the ring's segments plus the meta group. Single-replica segments may be added later.
+     * @param pools must be notified of each change set before this hub
+     * @param windowBytes the memory for recent changes, shared equally by those streams. Each single-replica segment
+     *     gets one more share.
      */
     public WatchHub(int streams, NodeStore store, PoolDirectory pools, long windowBytes) {
         this(streams, store, pools, windowBytes, ChangeRing.STEPS_MAX);
@@ -69,7 +74,7 @@ public final class WatchHub implements CommitListener, FeedListener {
         }
     }
 
-    /** Before the first commit. */
+    /** Registers with the store. Call it before the first commit. */
     public void start() {
         store.listen(this);
     }
@@ -82,7 +87,7 @@ public final class WatchHub implements CommitListener, FeedListener {
         return pools;
     }
 
-    /** The ring of a stream; its head is null as long as the stream has no position on this node. */
+    /** Returns the ring of a segment. Its head is null while the segment has no position on this node. */
     ChangeRing ring(int stream) {
         ChangeRing ring = rings.get(stream);
         if (ring.view().head() == null) {
@@ -94,7 +99,7 @@ public final class WatchHub implements CommitListener, FeedListener {
         return ring;
     }
 
-    /** @param reader is run after each change, on the writer's thread */
+    /** Sets the callback that runs after each change, on the writer's thread. */
     void wake(Runnable reader) {
         wake = reader;
     }
@@ -110,7 +115,10 @@ public final class WatchHub implements CommitListener, FeedListener {
         committed.set(after.stream(), new Committed(after, kept));
     }
 
-    /** What is only left of an allocation, a hold or a quarantine, is nothing to whoever watches allocations. */
+    /**
+     * Returns true for the updates that watchers see. An update between unallocated states, such as on hold or
+     * quarantined, is not among them.
+     */
     private static boolean watchable(RowUpdate update) {
         byte kind = RowKeys.kind(update.key());
         return kind == RowKeys.ENTRY
@@ -119,7 +127,7 @@ public final class WatchHub implements CommitListener, FeedListener {
                 || (kind == RowKeys.ALLOCATION && (isAllocation(update.before()) || isAllocation(update.after())));
     }
 
-    /** A group or an ISP. */
+    /** Returns true for the row of a pool group or an ISP. */
     static boolean isCatalogued(byte[] key) {
         return CatalogueSubtrees.KINDS.contains(CatalogueKeys.kind(key));
     }
@@ -138,7 +146,7 @@ public final class WatchHub implements CommitListener, FeedListener {
         if (known != null && known.after.seq() == step.seq()) {
             rings.get(step.stream()).append(known.after, known.rows);
         } else {
-            // Committed before this listened: whoever watches reads the segment anew.
+            // The commit preceded this hub's registration, so watchers must read the segment again.
             rings.get(step.stream()).reset(Cursor.at(step.after()));
         }
         wake.run();
@@ -154,8 +162,8 @@ public final class WatchHub implements CommitListener, FeedListener {
     }
 
     /**
-     * What a step changed. Throws a RuntimeException if a row cannot be read, or if its pool is not known. Serving thread
-     * only.
+     * Returns the changes of a change set. Throws a runtime exception if a row cannot be decoded or its pool is
+     * unknown. Serving thread only.
      */
     List<WatchChange> decode(ChangeRing.Slot slot) {
         List<WatchChange> changes = slot.decoded;
@@ -170,7 +178,10 @@ public final class WatchHub implements CommitListener, FeedListener {
         return changes;
     }
 
-    /** What was decoded last is wanted by several watchers; what is older can be decoded again. */
+    /**
+     * Caches the most recently decoded change sets, which several watchers usually need. Older ones can be decoded
+     * again.
+     */
     private void keep(ChangeRing.Slot slot, int changes) {
         decoded.addLast(slot);
         decodedChanges += changes;
@@ -222,7 +233,7 @@ public final class WatchHub implements CommitListener, FeedListener {
         return new Watched.Plain(isp.key().toString(), isp.json());
     }
 
-    /** Null where nobody has the unit. */
+    /** Returns the allocation in a row, or null if the unit is not allocated. */
     private Watched.@Nullable Held held(byte[] key, byte @Nullable [] value) {
         if (value == null || !UnitRow.isAllocation(value)) {
             return null;
@@ -234,12 +245,12 @@ public final class WatchHub implements CommitListener, FeedListener {
         int instance = RowKeys.instance(key);
         PoolEntry pool = pools.byInstance(instance);
         if (pool == null) {
-            throw new IllegalStateException("a row of the unknown pool instance " + instance);
+            throw new IllegalStateException("A row belongs to the unknown pool instance " + instance + ".");
         }
         return pool;
     }
 
-    /** Null where there are no counters. */
+    /** Returns the threshold state in a counters row, or null if there is no row. */
     static Watched.@Nullable Level level(PoolEntry pool, byte @Nullable [] value) {
         if (value == null) {
             return null;

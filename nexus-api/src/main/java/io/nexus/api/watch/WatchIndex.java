@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** From a change to the watchers that may want it, without looking at the others. Serving thread only. */
+/** Finds the watchers that may match a change without examining the others. Serving thread only. */
 final class WatchIndex {
     private final Map<Facet, Set<WatchSession>> sessions = new HashMap<>();
 
@@ -27,7 +27,7 @@ final class WatchIndex {
         }
     }
 
-    /** Those whose filter may want what was there before or is there now; each once. */
+    /** Returns the watchers whose filter may match the old or the new value of any of the changes. */
     Set<WatchSession> interestedIn(List<WatchChange> changes) {
         Set<WatchSession> interested = new LinkedHashSet<>();
         for (WatchChange change : changes) {

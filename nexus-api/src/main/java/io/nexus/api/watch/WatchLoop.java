@@ -32,13 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The serving thread and what it owns: it looks at each new step once, marks the watchers that may want it, and lets
- * them send. Two bulk threads read snapshots.
+ * Owns the serving thread and all watchers. It decodes each new change set once, marks the watchers that may match it,
+ * and lets them send. Two bulk threads read the pages of snapshots.
  */
 final class WatchLoop {
     private static final Logger LOG = LoggerFactory.getLogger(WatchLoop.class);
     private static final int BULK_THREADS = 2;
-    private static final int BULK_WAITING_MAX = 100_000; // one for each watcher at most
+    private static final int BULK_WAITING_MAX = 100_000; // Each watcher queues at most one read.
     private static final long TICK_MILLIS = 500;
     private static final long CLOSE_SECONDS = 5;
 
@@ -49,7 +49,7 @@ final class WatchLoop {
     private final Consumer<String> left;
     private final WatchIndex index = new WatchIndex();
     private final Set<WatchSession> sessions = new LinkedHashSet<>();
-    /** One for each segment that exists; the serving thread adds those that are made later. */
+    /** One dispatch cursor per segment. The serving thread adds those of segments that are created later. */
     private final List<Lane> lanes = new CopyOnWriteArrayList<>();
 
     private final AtomicBoolean dispatching = new AtomicBoolean();
@@ -60,14 +60,16 @@ final class WatchLoop {
             Threads.named("watch-bulk").fixedPool(BULK_THREADS, new LinkedBlockingQueue<>(BULK_WAITING_MAX));
 
     private volatile long lag;
-    /** Without watchers the writers need not wake anybody. */
+    /** False while there are no watchers, so that writer threads need not wake the serving thread. */
     private volatile boolean watched;
-    /** Why no watcher is taken in any more. */
+    /** The reason for rejecting new watchers, once the loop is draining. */
     private @Nullable Problem ended;
 
     /**
-     * @param plugged what watchers may follow besides the segments
-     * @param left is told the transport of each watcher that is over
+     * Creates the loop without starting it.
+     *
+     * @param plugged the subtrees that can be watched besides the segments
+     * @param left called with the transport name of each watcher that has ended
      */
     WatchLoop(WatchHub hub, ClusterView cluster, List<Subtree> plugged, WatchMetrics metrics, Consumer<String> left) {
         this.hub = hub;
@@ -78,7 +80,7 @@ final class WatchLoop {
         bulk.allowCoreThreadTimeOut(true);
     }
 
-    /** The store is open: from now on changes are looked at. */
+    /** Starts dispatching changes. The store must be open. */
     void start() {
         addLanes();
         hub.wake(() -> {
@@ -118,7 +120,7 @@ final class WatchLoop {
                 session.end(over);
                 return;
             }
-            watched = true; // before the look: what comes after it wakes
+            watched = true; // Set before dispatching, so that any later change wakes this thread.
             dispatch();
             lanes.stream().skip(tails.size()).forEach(lane -> session.add(new SegmentTail(lane, hub, setup.filter())));
             sessions.add(session);
@@ -157,7 +159,7 @@ final class WatchLoop {
         Threads.awaitTermination(bulk, CLOSE_SECONDS, "watch-bulk");
     }
 
-    /** However often it is asked for before it runs, it runs once. */
+    /** Schedules the task on the serving thread, unless it is already scheduled and has not started. */
     private void once(AtomicBoolean scheduled, Runnable task) {
         if (scheduled.compareAndSet(false, true)) {
             onServing(() -> {
@@ -173,11 +175,11 @@ final class WatchLoop {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    LOG.atError().setCause(e).log("watching failed");
+                    LOG.atError().setCause(e).log("Watch task failed");
                 }
             });
         } catch (RejectedExecutionException e) {
-            LOG.atDebug().log("a watcher came or went while the node was stopping");
+            LOG.atDebug().log("Dropped a watch task because the node is stopping");
         }
     }
 
@@ -207,12 +209,12 @@ final class WatchLoop {
         marked.forEach(WatchSession::pump);
     }
 
-    /** For the segments that are new since the last look. */
+    /** Adds and returns dispatch cursors for the segments created since the last call. */
     private List<Lane> addLanes() {
         List<Lane> added = new ArrayList<>();
         for (int stream = lanes.size(); stream < cluster.plan().groupCount(); stream++) {
             Lane lane = new Lane(stream, hub.ring(stream));
-            Cause unused = lane.jumped(lane.ring.view()); // nobody has told anything of it yet
+            Cause unused = lane.jumped(lane.ring.view()); // No watcher has read the segment yet.
             lanes.add(lane);
             added.add(lane);
         }
@@ -224,7 +226,7 @@ final class WatchLoop {
             long seq = lane.dispatched + 1;
             ChangeRing.Slot step = lane.ring.at(seq);
             if (step == null) {
-                return; // overtaken: the next look finds the lane behind the ring
+                return; // It was evicted. The next dispatch detects the gap.
             }
             try {
                 for (WatchSession session : index.interestedIn(hub.decode(step))) {
@@ -236,7 +238,7 @@ final class WatchLoop {
                         .addKeyValue("stream", lane.stream)
                         .addKeyValue("seq", seq)
                         .setCause(e)
-                        .log("a step cannot be told to watchers: they read the segment anew");
+                        .log("Cannot decode a change set for watchers; they must read the segment again");
                 List.copyOf(sessions).forEach(session -> session.jumped(lane.stream, Cause.REPLACED));
             }
             lane.dispatched = seq;
@@ -254,11 +256,11 @@ final class WatchLoop {
             }
             lag = most;
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("watching failed");
+            LOG.atError().setCause(e).log("Periodic watch check failed");
         }
     }
 
-    /** Lets others send first. */
+    /** Queues the watcher's next send behind the other tasks, for fairness. */
     void later(WatchSession session) {
         onServing(session::pump);
     }
@@ -270,7 +272,7 @@ final class WatchLoop {
                 onServing(() -> session.fetched(part, scan, page));
             });
         } catch (RejectedExecutionException e) {
-            LOG.atDebug().log("a watcher asked for a snapshot while the node was stopping");
+            LOG.atDebug().log("Dropped a watcher's snapshot read because the node is stopping");
         }
     }
 
@@ -278,14 +280,15 @@ final class WatchLoop {
         try {
             return scan.next();
         } catch (RuntimeException e) {
-            LOG.atInfo().setCause(e).log("a watcher's snapshot ended early");
+            LOG.atInfo().setCause(e).log("A watcher's snapshot ended early");
             return null;
         }
     }
 
     void broken(WatchSession session, RuntimeException cause) {
-        LOG.atError().setCause(cause).log("watcher dropped");
-        session.end(Problem.of(Reason.INVARIANT_BROKEN, "internal error: the log of this node says more"));
+        LOG.atError().setCause(cause).log("Dropped a watcher after an unexpected failure");
+        session.end(Problem.of(
+                Reason.INVARIANT_BROKEN, "The watch failed with an internal error. See this node's log for details."));
     }
 
     void forget(WatchSession session) {
@@ -296,7 +299,7 @@ final class WatchLoop {
         left.accept(session.transport);
     }
 
-    /** Of the copies that the filter's values lie in; -1 if one is not known. */
+    /** Returns the highest staleness of the replicas that the filter reads, or -1 if any of them is unknown. */
     long stalenessMillis(WatchFilter filter) {
         LongStream besides = plugged.stream()
                 .filter(subtree -> !filter.pathsOf(subtree.name()).isEmpty())
@@ -316,7 +319,7 @@ final class WatchLoop {
             PoolEntry pool = selector.pool() == null ? null : hub.pools().byId(selector.pool());
             if (pool != null) {
                 streams.add(pool.segment());
-            } else if (selector.allocations() || selector.pools()) { // thresholds are in the pools' segments
+            } else if (selector.allocations() || selector.pools()) { // Threshold states live in the pools' segments.
                 lanes.forEach(lane -> streams.add(lane.stream));
             }
         }

@@ -5,7 +5,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import java.util.function.LongSupplier;
 
-/** What watching counts. Thread-safe. */
+/** The metrics of watches. Thread-safe. */
 final class WatchMetrics {
     private final Meters meters;
     private final Counter sent;

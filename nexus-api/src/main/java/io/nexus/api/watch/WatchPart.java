@@ -3,33 +3,40 @@ package io.nexus.api.watch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A watcher's cursor in one stream or subtree. Serving thread only; the scan is read elsewhere. */
+/**
+ * One watcher's cursor in one segment or subtree. Serving thread only, except that its scan is read on a bulk thread.
+ */
 interface WatchPart {
-    /** Begins with what there is now. */
+    /** Restarts the cursor with a snapshot of the current values. */
     void snapshot();
 
-    /** The next changes in order: about so many, none if there is nothing to tell now. */
+    /** Returns about {@code max} of the next changes in order, or none if there is nothing to send now. */
     List<WatchChange> changes(int max) throws Fallen;
 
-    /** What is still to be read of what there was when {@link #snapshot} was called; null: nothing. */
+    /** Returns the scan that remains to be read, such as the one started by {@link #snapshot}, or null. */
     @Nullable
     Scan scan();
 
-    /** All pages of the scan were told. */
+    /** Called after all pages of the scan have been sent. */
     void scanned(long seq);
 
-    /** True if everything up to a place in the stream has been told, that of the resumed token included. */
+    /**
+     * Returns true if the cursor has a resumable position: no snapshot is pending, and this node has reached the
+     * position of the resume token.
+     */
     boolean settled() throws Fallen;
 
-    /** Up to where the watcher has seen everything; only while it is settled. */
+    /**
+     * Adds the position up to which the watcher has seen everything. Valid only while the cursor is {@link #settled}.
+     */
     void mark(TokenPlaces draft);
 
-    /** Steps that wait to be told. */
+    /** Returns the number of change sets that wait to be sent. */
     long lag();
 
     void close();
 
-    /** The part cannot go on from where it is. */
+    /** Thrown when a cursor cannot continue from its position, so that the watcher must resynchronize. */
     final class Fallen extends Exception {
         private static final long serialVersionUID = 1;
         private final WatchEvent.Cause cause;

@@ -11,16 +11,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One watcher: a place in each stream and nothing queued. Sends while the transport takes it. Serving thread only. */
+/**
+ * One open watch. It has a cursor in each segment and watched subtree, queues nothing, and sends events while the
+ * transport is ready. Serving thread only.
+ */
 final class WatchSession {
     private static final int CHANGES_MAX = 256;
-    /** After so many events others have their turn. */
+    /** After this many events, the other watchers get a turn. */
     private static final int EVENTS_MAX = 16;
 
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long AWAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SNAPSHOT_STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** Somebody who takes nothing for so long is probably not there any more. */
+    /** A watcher that accepts nothing for this long is probably gone. */
     private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     private static final long SNAPSHOT_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -34,7 +37,7 @@ final class WatchSession {
     private final List<SegmentTail> tails;
     private final List<SourceTail> sources;
     private final List<WatchPart> parts = new ArrayList<>();
-    /** Places of the resumed token in segments that this node has not heard of yet. */
+    /** The positions from the resume token for segments that this node does not know yet. */
     private final Deque<WatchToken.Place> unheardOf = new ArrayDeque<>();
 
     private boolean scanning;
@@ -60,12 +63,16 @@ final class WatchSession {
         parts.addAll(sources);
     }
 
-    /** What is watched and how. */
+    /** The parameters of a watch. */
     record Setup(WatchFilter filter, boolean snapshot, String transport, int cluster) {}
 
-    /* --------------- begin --------------- */
+    /* --------------- start --------------- */
 
-    /** @param token null: without a place to go on from */
+    /**
+     * Starts the watch.
+     *
+     * @param token the resume token, or null for a new watch
+     */
     void begin(@Nullable WatchToken token) {
         try {
             if (token != null) {
@@ -75,7 +82,7 @@ final class WatchSession {
             } else {
                 tails.forEach(SegmentTail::fromHere);
                 settled = true;
-                progress(System.nanoTime()); // so that there is a token
+                progress(System.nanoTime()); // Gives the client its first resume token.
             }
             pump();
         } catch (Fallen e) {
@@ -83,13 +90,13 @@ final class WatchSession {
         }
     }
 
-    /** Before the beginning only. */
+    /** Adds a cursor. Call it only before {@link #begin}. */
     void add(SegmentTail tail) {
         tails.add(tail);
         parts.add(tail);
     }
 
-    /** A segment was made since this watch began. */
+    /** Adds a cursor for a segment that this node learned of after the watch began. */
     void addFromItsBeginning(SegmentTail tail) {
         add(tail);
         try {
@@ -101,7 +108,7 @@ final class WatchSession {
 
     private void resume(WatchToken token) throws Fallen {
         if (token.cluster() != cluster) {
-            throw new Fallen(Cause.OTHER_CLUSTER, "the token is of another cluster");
+            throw new Fallen(Cause.OTHER_CLUSTER, "The resume token belongs to another cluster.");
         }
         if (token.filter() != filter.fold()) {
             throw otherFilter();
@@ -121,7 +128,7 @@ final class WatchSession {
     }
 
     private static Fallen otherFilter() {
-        return new Fallen(Cause.OTHER_FILTER, "the token is of a watch for something else");
+        return new Fallen(Cause.OTHER_FILTER, "The resume token belongs to a watch with another filter.");
     }
 
     private void snapshot() {
@@ -134,7 +141,7 @@ final class WatchSession {
         parts.forEach(WatchPart::snapshot);
     }
 
-    /* --------------- news --------------- */
+    /* --------------- notifications --------------- */
 
     void mark(int stream, long seq) {
         tails.get(stream).addMatch(seq);
@@ -149,7 +156,7 @@ final class WatchSession {
     }
 
     void sourcesWoken() {
-        if (!sources.isEmpty()) { // each write of a record wakes all sessions
+        if (!sources.isEmpty()) { // Every record write wakes all sessions.
             sources.forEach(SourceTail::woken);
             pump();
         }
@@ -157,7 +164,7 @@ final class WatchSession {
 
     /* --------------- sending --------------- */
 
-    /** Sends what there is as long as the transport takes it. */
+    /** Sends the available events while the transport is ready. */
     void pump() {
         try {
             int events = 0;
@@ -176,12 +183,12 @@ final class WatchSession {
         }
     }
 
-    /** False if there is nothing to send. */
+    /** Sends or prepares the next event. Returns false if there is nothing to do now. */
     private boolean sendNext() throws Fallen {
         if (!settled && !scanning) {
             settled = allSettled();
             if (!settled) {
-                return false; // one stream must not run ahead of a token that others have not reached
+                return false; // No segment may advance until all have reached the resume token.
             }
         }
         List<WatchChange> changes = new ArrayList<>();
@@ -213,7 +220,9 @@ final class WatchSession {
         return true;
     }
 
-    /** Reads the next page on a bulk thread; true if there was none left and the end was told. */
+    /**
+     * Requests the next page from a bulk thread. If no page is left, sends the end of the snapshot and returns true.
+     */
     private boolean fetchOrFinish() throws Fallen {
         if (fetching || page != null) {
             return false;
@@ -239,7 +248,7 @@ final class WatchSession {
         return true;
     }
 
-    /** A page was read; null if it could not be. */
+    /** Receives a page from a bulk thread. The page is null if it could not be read. */
     void fetched(WatchPart part, Scan scan, Scan.@Nullable Page read) {
         fetching = false;
         if (ended) {
@@ -247,7 +256,7 @@ final class WatchSession {
         }
         if (part.scan() == scan) {
             if (read == null) {
-                end(Problem.of(Reason.STALE_READ, "a copy on this node is being replaced: ask another node"));
+                end(Problem.of(Reason.STALE_READ, "A replica on this node is being replaced. Use another node."));
                 return;
             }
             page = read;
@@ -275,9 +284,9 @@ final class WatchSession {
         send(new WatchEvent.Progress(loop.stalenessMillis(filter)), 1);
     }
 
-    /* --------------- time --------------- */
+    /* --------------- timeouts --------------- */
 
-    /** Says now and then how old all is, however much else there is to say, and ends what takes too long. */
+    /** Sends a periodic progress event, even on a busy watch, and ends a watch that has timed out. */
     void tick(long now) {
         if (ended) {
             return;
@@ -294,18 +303,20 @@ final class WatchSession {
             progress(now);
         } else if (!settled && !scanning && now - phaseNanos > AWAIT_NANOS) {
             WatchEvent behind = new WatchEvent.Resync(
-                    Cause.NODE_BEHIND, "this node has not come as far as the token: ask another node", false);
+                    Cause.NODE_BEHIND, "This node has not caught up with the resume token. Use another node.", false);
             loop.metrics().resync(Cause.NODE_BEHIND);
             send(behind, 1);
             end(null);
         } else if ((reads && stalled > SNAPSHOT_STALL_NANOS) || (scanning && now - phaseNanos > SNAPSHOT_NANOS)) {
-            end(Problem.of(Reason.OVERLOADED, "the snapshot was taken too slowly: it holds back this node's store"));
+            end(Problem.of(
+                    Reason.OVERLOADED,
+                    "The snapshot was read too slowly and was holding back this node's store. Read it faster."));
         } else if (stalled > STALL_NANOS) {
-            end(Problem.of(Reason.OVERLOADED, "the watcher took nothing for minutes"));
+            end(Problem.of(Reason.OVERLOADED, "The watcher accepted no events for several minutes."));
         }
     }
 
-    /** Steps behind what this node has, most of all streams. */
+    /** Returns the number of change sets that the watcher is behind this node, in its slowest segment. */
     long lag() {
         long most = 0;
         for (WatchPart part : parts) {
@@ -337,7 +348,7 @@ final class WatchSession {
         }
     }
 
-    /** The other end has gone. False if it is over already. */
+    /** Releases the watch without notifying the sink. Returns false if it had already ended. */
     boolean close() {
         if (ended) {
             return false;

@@ -4,16 +4,20 @@ import io.nexus.api.error.Problem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport's side of one watch. Called on the serving thread only, one call at a time; nothing may block. Whoever
- * implements it tells the {@link Watches.Watch} when it may be ready again.
+ * The transport's side of one watch. Called on the serving thread only, and must not block. An implementation notifies
+ * the {@link Watches.Watch} when it may be ready again.
  */
 public interface WatchSink {
-    /** Whether it takes another event now without keeping it in a queue of its own. */
+    /** Returns true if the transport accepts another event without queueing it. */
     boolean ready();
 
-    /** @param token to go on after this event; "" if there is none yet */
+    /**
+     * Sends an event.
+     *
+     * @param token the resume token for the position after this event, or "" if there is none yet
+     */
     void send(WatchEvent event, String token);
 
-    /** Nothing follows. {@code why} is null where the last event said it. */
+    /** Ends the watch. {@code why} is null if the last event gave the reason. */
     void end(@Nullable Problem why);
 }

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Up to where a watcher has seen everything: one place for each stream, one position for each subtree that is plugged
- * in. Means the same on every node of the cluster.
+ * A resume token: the position up to which a watcher has seen everything, in each segment and each watched subtree. It
+ * is valid on every node of the cluster.
  *
- * @param cluster fold of the cluster's id
- * @param filter fold of what is watched
- * @param places by stream
- * @param sources position by subtree
+ * @param cluster a hash of the cluster id
+ * @param filter a hash of the watch's filter
+ * @param places the positions, indexed by segment
+ * @param sources the positions by subtree name
  */
 record WatchToken(int cluster, int filter, List<Place> places, Map<String, String> sources) {
     static final int CHARACTERS_MAX = 2_048;
@@ -32,12 +32,12 @@ record WatchToken(int cluster, int filter, List<Place> places, Map<String, Strin
     }
 
     /**
-     * A place in a stream.
+     * A position in a segment's stream.
      *
-     * @param branch fold of the incarnation's nonce
+     * @param branch a hash of the incarnation's nonce
      */
     record Place(int incarnation, int branch, long seq) {
-        /** Before the first step of a stream that had not begun. */
+        /** The position before the first change set of a stream that had not started. */
         static final Place NONE = new Place(0, 0, 0);
 
         static Place of(Cursor cursor, long seq) {
@@ -53,7 +53,7 @@ record WatchToken(int cluster, int filter, List<Place> places, Map<String, Strin
         }
     }
 
-    /** Base64url without padding. */
+    /** Encodes the token as Base64url without padding. */
     String encode() {
         ByteWriter out = new ByteWriter(16 + 10 * places.size());
         out.u8(VERSION).u32(cluster & 0xffff_ffffL).u32(filter & 0xffff_ffffL).vint(places.size());
@@ -65,7 +65,7 @@ record WatchToken(int cluster, int filter, List<Place> places, Map<String, Strin
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
     }
 
-    /** The inverse of encode; empty if the text is no such token. */
+    /** Decodes a token, or returns nothing if the text is not a valid one. */
     static Optional<WatchToken> decode(String text) {
         if (text.length() > CHARACTERS_MAX) {
             return Optional.empty();

@@ -8,23 +8,23 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
 
-/** The value of one key that can be watched. */
+/** The value of one watchable key. */
 public sealed interface Watched {
-    /** Its one name, whatever prefix it was found by. */
+    /** Returns the canonical key, whichever prefix the value was found by. */
     String key();
 
     /**
-     * The life of the pool that it belongs to; 0 where there is none. A pool that was deleted and created again may have
-     * moved to another stream, and streams are not ordered among each other.
+     * Returns the instance of the pool that the value belongs to, or 0 if there is none. Clients need it because a pool
+     * that was deleted and recreated may live in another segment, and changes of different segments are not ordered.
      */
     int instance();
 
-    /** Its key, element by element: first the subtree's name. */
+    /** Returns the elements of the key, starting with the subtree's name. */
     default List<String> path() {
         return KeyPath.parse("key", key()).elements();
     }
 
-    /** An allocation, with its pool and the sessions of other lines that report its address. */
+    /** An allocation with its pool, and the sessions of other subscriber lines that report its address. */
     record Held(AllocationView holding, List<AddressConflict> conflicts) implements Watched {
         public Held(AllocationView holding) {
             this(holding, List.of());
@@ -46,7 +46,7 @@ public sealed interface Watched {
         }
     }
 
-    /** A pool of the catalogue. */
+    /** The configuration of a pool. */
     record Configured(PoolEntry pool) implements Watched {
         @Override
         public String key() {
@@ -60,9 +60,9 @@ public sealed interface Watched {
     }
 
     /**
-     * Which of a pool's thresholds counts as crossed.
+     * The utilization threshold state of a pool.
      *
-     * @param crossed the highest, in percent; 0: none
+     * @param crossed the highest crossed threshold in percent, or 0 if none is crossed
      */
     record Level(PoolEntry pool, int crossed, long allocated, long size) implements Watched {
         @Override
@@ -76,7 +76,7 @@ public sealed interface Watched {
         }
     }
 
-    /** A pool group of the catalogue. */
+    /** The definition of a pool group. */
     record Grouped(GroupEntry group) implements Watched {
         @Override
         public String key() {
@@ -89,7 +89,7 @@ public sealed interface Watched {
         }
     }
 
-    /** An ISP of the catalogue, or a key of a subtree that is plugged in. */
+    /** A value that is already JSON: an ISP, or a key of a subtree with its own change source. */
     record Plain(String key, JsonNode json) implements Watched {
         @Override
         public int instance() {

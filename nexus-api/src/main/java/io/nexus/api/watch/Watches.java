@@ -8,17 +8,19 @@ import io.nexus.api.watch.keyspace.ChangeSource;
 import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes watchers in, on any node: what they are told is what this node's store has. Thread-safe; start, drain and close
- * are called by one thread each, and close waits some seconds.
+ * Admits watchers and serves them from the local store, on any node. Thread-safe, but {@link #start}, {@link #drain}
+ * and {@link #close} are each called by one thread. Closing may block for a few seconds.
  */
 public final class Watches implements AutoCloseable {
     private static final List<String> TRANSPORTS = List.of("grpc", "http");
@@ -34,16 +36,16 @@ public final class Watches implements AutoCloseable {
     private volatile boolean stopping;
 
     /**
-     * Where watchers are told of.
+     * The sources of the watched data.
      *
-     * @param plugged subtrees besides pools and allocations; those that cannot be followed are left out
+     * @param plugged the subtrees besides pools and allocations. Those without a change source are ignored.
      */
     public record Sources(WatchHub hub, ClusterView cluster, List<Subtree> plugged) {}
 
     /**
-     * What a caller wants; see {@code nexus.v1.WatchRequest}.
+     * A watch request; see {@code nexus.v1.WatchRequest}.
      *
-     * @param resumeToken "": none
+     * @param resumeToken "" for a new watch
      */
     public record Request(
             List<String> pools,
@@ -52,16 +54,20 @@ public final class Watches implements AutoCloseable {
             String resumeToken,
             boolean snapshot) {}
 
-    /** A watcher that was taken in. The transport calls these; any thread. */
+    /** The transport's handle on an open watch. Any thread may call it. */
     public interface Watch {
-        /** The sink may be ready again. */
+        /** Signals that the sink may be ready again. */
         void ready();
 
-        /** The other end has gone: the sink is not called any more. */
+        /** Ends the watch because the client has disconnected. Calls to the sink stop. */
         void cancel();
     }
 
-    /** @param watchersMax at one time, all transports together */
+    /**
+     * Creates the service without starting it.
+     *
+     * @param watchersMax the maximum number of concurrent watchers over all transports
+     */
     public Watches(Sources sources, int watchersMax, Meters meters) {
         this.sources = sources;
         this.watchersMax = watchersMax;
@@ -75,7 +81,7 @@ public final class Watches implements AutoCloseable {
         metrics.lag(loop::lag);
     }
 
-    /** The node is in a cluster: from now on watchers are taken in. */
+    /** Starts admitting watchers. Call it once the node has joined a cluster. */
     public void start(IntPredicate copiesIntact) {
         loop.start();
         followed(sources.plugged).forEach((subtree, source) -> source.addWake(loop::sourcesWoken));
@@ -83,19 +89,19 @@ public final class Watches implements AutoCloseable {
     }
 
     /**
-     * Takes a watcher in. What it is told comes on the serving thread, perhaps before this returns.
+     * Opens a watch. Events are sent on the serving thread, possibly before this method returns.
      *
-     * @param transport grpc or http
-     * @throws ProblemException naming the field that is wrong, or because this node cannot take it in now
+     * @param transport "grpc" or "http"
+     * @throws ProblemException if a field is invalid, or this node cannot admit the watcher now
      */
     public Watch open(Request request, WatchSink sink, String transport) {
         Map<Subtree, ChangeSource> followed = followed(sources.plugged);
         WatchFilter filter = WatchFilter.of(
-                request, followed.keySet().stream().map(Subtree::name).collect(java.util.stream.Collectors.toSet()));
+                request, followed.keySet().stream().map(Subtree::name).collect(Collectors.toSet()));
         WatchToken token = request.resumeToken.isEmpty()
                 ? null
                 : WatchToken.decode(request.resumeToken)
-                        .orElseThrow(() -> Problem.field("resume_token", "is not a token of a watch")
+                        .orElseThrow(() -> Problem.field("resume_token", "The value is not a resume token of a watch.")
                                 .exception());
         requireServing();
         if (total.getAndUpdate(n -> Math.min(n + 1, watchersMax)) >= watchersMax) {
@@ -103,7 +109,7 @@ public final class Watches implements AutoCloseable {
             throw Problem.retry(
                             Reason.OVERLOADED,
                             RETRY_AFTER,
-                            "this node has %d watchers, as many as it takes: ask another node",
+                            "This node has reached its limit of %d watchers. Use another node.",
                             watchersMax)
                     .exception();
         }
@@ -122,7 +128,10 @@ public final class Watches implements AutoCloseable {
             throw stopped().exception();
         }
         if (copies == null) {
-            throw Problem.retry(Reason.NODE_STARTING, RETRY_AFTER, "this node is not in a cluster yet")
+            throw Problem.retry(
+                            Reason.NODE_STARTING,
+                            RETRY_AFTER,
+                            "This node has not joined a cluster yet. Run `nexus status` for details.")
                     .exception();
         }
         for (int stream = 0; stream < sources.cluster.plan().groupCount(); stream++) {
@@ -130,7 +139,7 @@ public final class Watches implements AutoCloseable {
                 throw Problem.retry(
                                 Reason.STALE_READ,
                                 RETRY_AFTER,
-                                "this node's copy of segment %d is not complete: ask another node",
+                                "This node's replica of segment %d is incomplete. Use another node.",
                                 stream)
                         .exception();
             }
@@ -147,7 +156,7 @@ public final class Watches implements AutoCloseable {
     }
 
     private static Map<Subtree, ChangeSource> followed(List<Subtree> plugged) {
-        Map<Subtree, ChangeSource> followed = new TreeMap<>(java.util.Comparator.comparing(Subtree::name));
+        Map<Subtree, ChangeSource> followed = new TreeMap<>(Comparator.comparing(Subtree::name));
         for (Subtree subtree : plugged) {
             ChangeSource source = subtree.changes();
             if (source != null) {
@@ -159,10 +168,12 @@ public final class Watches implements AutoCloseable {
 
     private static Problem stopped() {
         return Problem.retry(
-                Reason.NODE_STOPPING, RETRY_AFTER, "this node is stopping: go on at another one with the last token");
+                Reason.NODE_STOPPING,
+                RETRY_AFTER,
+                "This node is stopping. Resume the watch on another node with the last token.");
     }
 
-    /** Sends the watchers away, so that they go on elsewhere with their token; takes in no more. */
+    /** Ends all watches, so that clients resume on other nodes, and rejects new ones. */
     public void drain() {
         stopping = true;
         loop.endAll(stopped());

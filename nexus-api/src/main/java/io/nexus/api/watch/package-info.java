@@ -1,7 +1,7 @@
 /**
- * Watches: what subscribers of this API follow, out of a window of recent changes for each segment. A watcher is a
- * cursor. All watchers' state belongs to one serving thread; snapshots are read on a few threads that may block on disk;
- * the streams' writers only append and wake.
+ * Streams changes to watchers from a bounded window of recent changes for each segment. A watcher has cursors rather
+ * than a queue. One serving thread owns the state of all watchers, two bulk threads read snapshots and may block on
+ * disk, and the segments' writer threads only append changes and wake the serving thread.
  */
 @NullMarked
 package io.nexus.api.watch;

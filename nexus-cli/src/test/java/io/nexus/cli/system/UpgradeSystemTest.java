@@ -99,7 +99,9 @@ class UpgradeSystemTest {
             load.verifyOn(node.grpcAddress());
             assertThat(LocalCluster.status(node).getWarningsList()).noneMatch(warning -> warning.contains("upgrade"));
             // Repair would make the digests equal after a divergence, so the logs must show none.
-            assertThat(Files.readString(node.log())).doesNotContain("copies differ", "not what its position says");
+            assertThat(Files.readString(node.log()))
+                    .doesNotContain(
+                            "copies differ", "not what its position says", "replicas differ", "not match its position");
         }
         assertThat(oldCli.succeed("allocate", "late", "--pool", "v4")).contains("10.0.");
         cli(currentLauncher, "n1").succeed("verify");

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
-/** Rows on their way to a caller who may be slow. For one thread, which blocks. */
+/**
+ * Sends rows to a backup client in chunks, and blocks while the client is slow. It stops waiting {@value #MINUTES_MAX}
+ * minutes after the start, because the rows come from a store snapshot. Belongs to one thread.
+ */
 final class BackupStreamWriter<M> {
     static final int MINUTES_MAX = 10;
 
@@ -26,7 +29,11 @@ final class BackupStreamWriter<M> {
     private final List<RowChange> rows = new ArrayList<>();
     private int bytes;
 
-    /** @param message of some rows */
+    /**
+     * Creates the writer.
+     *
+     * @param message wraps a chunk of encoded rows in a response
+     */
     BackupStreamWriter(ServerCallStreamObserver<M> out, Function<ByteString, M> message) {
         this.out = out;
         this.message = message;
@@ -61,7 +68,8 @@ final class BackupStreamWriter<M> {
             if (System.nanoTime() - endNanos > 0) {
                 throw Problem.of(
                                 Reason.OVERLOADED,
-                                "a snapshot is held for %d minutes at most: read faster",
+                                "The backup was read too slowly: this node holds a snapshot for at most %d minutes. Read it"
+                                        + " faster.",
                                 MINUTES_MAX)
                         .exception();
             }
@@ -70,7 +78,7 @@ final class BackupStreamWriter<M> {
         out.onNext(next);
     }
 
-    /** The caller does not listen any more. */
+    /** Thrown when the client has cancelled the call or the sending thread is interrupted. */
     static final class HungUp extends RuntimeException {
         private static final long serialVersionUID = 1;
     }

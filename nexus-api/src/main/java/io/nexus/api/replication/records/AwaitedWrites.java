@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers that wait until a write which they know of is in this copy, or a later one of the same record. Thread-safe.
- * Futures complete on the writer thread: what may block must follow on an executor.
+ * Lets a caller wait until the local replica contains a given write, or a later write of the same record. Thread-safe.
+ * Futures complete on the writer thread, so a dependent stage that may block needs an executor.
  */
 public final class AwaitedWrites implements RecordListener {
     private final Records records;
@@ -22,10 +22,10 @@ public final class AwaitedWrites implements RecordListener {
     }
 
     /**
-     * Names a write of a record.
+     * Identifies one write of a record.
      *
-     * @param hlc its stamp
-     * @param node that wrote it
+     * @param hlc the write's hybrid logical clock timestamp
+     * @param node the node that made the write
      */
     public record Write(String key, long hlc, UUID node) {
         private boolean isIn(@Nullable Revision revision) {
@@ -36,24 +36,29 @@ public final class AwaitedWrites implements RecordListener {
         }
     }
 
-    /** Completes with true once the write is here, with false when the time is over. Reads the disk on the calling thread. */
+    /**
+     * Returns a future that completes with true once the write has arrived, or with false after the timeout. Reads the
+     * disk on the calling thread.
+     */
     public CompletableFuture<Boolean> await(Write write, long nanos) {
         if (isHere(write)) {
             return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<Boolean> here = waiters.register(write.key, write, nanos);
-        if (isHere(write)) { // it may have come in between
+        if (isHere(write)) { // The write may have arrived before the registration.
             waiters.complete(write.key, awaited -> awaited.equals(write) ? Boolean.TRUE : null);
         }
         return here;
     }
 
     /**
-     * Nothing is left of a record whose tombstone was dropped: a write that is older than this copy was in it. Clocks may be
-     * apart as far as those of the records may.
+     * Returns true if the local replica reflects the write. A deleted record leaves no trace once its tombstone is
+     * dropped. So if the record is absent, the write counts as applied when it is older than the replica's staleness
+     * plus the maximum clock offset.
      */
     private boolean isHere(Write write) {
-        long staleness = records.freshness().stalenessMillis(); // before the read: what is read is at least of then
+        long staleness =
+                records.freshness().stalenessMillis(); // Read first, so that it bounds the age of the revision.
         long asOfMillis = records.now() - staleness - records.lives().offsetMaxMillis();
         Revision revision = records.store().get(write.key);
         return revision == null ? staleness >= 0 && Hlc.millis(write.hlc) < asOfMillis : write.isIn(revision);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The store as the replica writes it: what was committed is counted, logged and told. */
+/** Wraps the record store to count and log the conflicts of each commit and to notify a listener. */
 final class NotifyingRecordStore implements RecordStore {
     private static final Logger LOG = LoggerFactory.getLogger(NotifyingRecordStore.class);
 
@@ -34,7 +34,7 @@ final class NotifyingRecordStore implements RecordStore {
         listener.changed(batch);
     }
 
-    /** One line for each: conflicts are rare, and somebody's work was overwritten. */
+    /** Logs every conflict, because conflicts are rare and each one overwrites a client's write. */
     private static void log(Conflict conflict) {
         Revision loser = conflict.loser();
         LOG.atInfo()
@@ -43,7 +43,7 @@ final class NotifyingRecordStore implements RecordStore {
                 .addKeyValue("kept_from", conflict.winner().origin().node())
                 .addKeyValue("lost", Hlc.millis(loser.hlc()))
                 .addKeyValue("lost_from", loser.dot().origin().node())
-                .log("a record was written on two nodes at once; see: nexus conflicts");
+                .log("A record was written concurrently on two nodes; run `nexus conflicts` for details");
     }
 
     @Override

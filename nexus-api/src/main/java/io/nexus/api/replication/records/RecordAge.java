@@ -6,11 +6,11 @@ import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /**
- * How far a node's records are.
+ * The position and staleness of a node's records.
  *
- * @param position {@code records.writes.check}: how many writes of all nodes it has, and a checksum of which; copies with
- *     equal positions have the same records
- * @param stalenessMillis at most this old; -1: not known
+ * @param position {@code records.<count>.<checksum>}: the number of writes from all nodes that the replica contains,
+ *     and a checksum of its version vector. Replicas at equal positions have the same records.
+ * @param stalenessMillis an upper bound on the replica's staleness, or -1 if it is unknown
  */
 public record RecordAge(String position, long stalenessMillis) {
     static String position(VersionVector vector) {

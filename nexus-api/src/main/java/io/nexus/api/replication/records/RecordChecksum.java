@@ -9,7 +9,10 @@ import io.nexus.crdt.records.RevisionCodec;
 import java.util.List;
 import java.util.function.IntConsumer;
 
-/** What the revisions come to that were read from a disk, to be held against what was kept as they were written. One thread. */
+/**
+ * Accumulates the digest and count of the live revisions read from disk, for comparison with the totals that were
+ * maintained while writing. Not thread-safe.
+ */
 public final class RecordChecksum {
     private static final int PAGE_BYTES = 64 << 10;
 
@@ -17,9 +20,9 @@ public final class RecordChecksum {
     private long live;
 
     /**
-     * Of all revisions of a snapshot. Fails with {@link io.nexus.crdt.CorruptBytes} if one cannot be read.
+     * Sums all revisions of a snapshot. Throws {@link io.nexus.crdt.CorruptBytes} if one cannot be decoded.
      *
-     * @param read hears how many bytes were read
+     * @param read receives the size in bytes of each revision
      */
     static RecordChecksum of(RecordSnapshot snapshot, IntConsumer read) {
         RecordChecksum sum = new RecordChecksum();
@@ -40,12 +43,15 @@ public final class RecordChecksum {
         }
     }
 
-    /** True if nothing is missing, too much or changed. Ask when all have been added. */
+    /** Returns true if no revision is missing, extra or altered. Call it after adding all revisions. */
     public boolean isThatOf(RecordState state) {
         return digest.equals(state.digest()) && live == state.live();
     }
 
-    /** Has the replica, which may have gone on since, keep the sums that its rows had then. */
+    /**
+     * Corrects the replica's totals by the difference between this sum and the totals of the snapshot that was summed.
+     * The replica may have applied more writes since that snapshot.
+     */
     void replace(RecordState then, RecordReplica replica) {
         replica.recounted(digest.minus(then.digest()), live - then.live());
     }

@@ -11,10 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What is to be fetched from other nodes, one transfer at a time. Writer thread only. */
+/** Queues the bulk transfers of records from peers and runs them one at a time. Writer thread only. */
 final class RecordFetches {
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
-    /** Who puts others right reads all that it has before it sends the first of it. */
+    /** A peer verifies all its records before it sends the first chunk of a correction, which can take minutes. */
     private static final long SILENCE_BEFORE_CORRECTION_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final Records records;
@@ -27,16 +27,20 @@ final class RecordFetches {
     private boolean correcting;
     private boolean closed;
 
-    /** How much; a later one includes those before it. */
+    /** The scope of a transfer. Each constant includes the ones before it. */
     enum Extent {
         MISSING,
-        /** The two were found to differ, and it is not known who is wrong. */
+        /** All revisions, to merge two replicas that differ when it is unknown which one is wrong. */
         EVERYTHING,
-        /** It is this copy that is wrong. */
+        /** All revisions, to replace the corrupt ones in the local replica. */
         CORRECTION
     }
 
-    /** @param ended hears of each transfer that is over, before the next one begins */
+    /**
+     * Creates an empty queue.
+     *
+     * @param ended notified of each transfer that has ended, before the next one starts
+     */
     RecordFetches(Records records, Peers peers, RecordMetrics metrics, Consumer<RecordPull> ended) {
         this.records = records;
         this.peers = peers;
@@ -49,14 +53,14 @@ final class RecordFetches {
         next();
     }
 
-    /** Completes with true when this copy has what the other, found intact, has. */
+    /** Repairs the local replica from a peer that verifies its own first. Completes with true on success. */
     CompletableFuture<Boolean> correct(String peer) {
         CompletableFuture<Boolean> corrected = corrections.computeIfAbsent(peer, id -> new CompletableFuture<>());
         want(peer, Extent.CORRECTION);
         return corrected;
     }
 
-    /** Something is fetched from it, or will be. */
+    /** Returns true if a transfer from the peer is running or queued. */
     boolean concern(String peer) {
         RecordPull running = pull;
         return wanted.containsKey(peer) || (running != null && running.peer().equals(peer));
@@ -66,12 +70,12 @@ final class RecordFetches {
         return pull != null;
     }
 
-    /** To be called a few times a second. */
+    /** Abandons a transfer that has timed out and starts the next one. Must be called a few times a second. */
     void look(long now) {
         RecordPull running = pull;
         long patience = correcting ? SILENCE_BEFORE_CORRECTION_NANOS : SILENCE_NANOS;
         if (running != null && now - running.heardNanos() > patience) {
-            running.giveUp("silent");
+            running.giveUp("the peer sent nothing within the timeout");
         }
         next();
     }

@@ -12,16 +12,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Follow call to one peer. Frames are handed to the writer thread one by one; each asks for one more when it is
- * taken, so a slow disk here costs the peer nothing. Twice a second the peer is asked what it has, one question at a time.
- * Used by the writer thread; only callbacks come from gRPC.
+ * The client side of the Follow call, which streams one peer's own record writes to this node.
+ *
+ * <p>About twice a second it also sends a probe that asks for the peer's state. At most one probe is in flight, and its
+ * send time bounds the staleness of the local replica (see {@link RecordFreshness}). Writer thread only.
  */
 final class RecordFollower {
     private static final int IN_FLIGHT = 8;
     private static final long QUESTION_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
 
     private final String peer;
-
     private final Events events;
     private final InboundStream<RecordFollow, RecordFrame> call;
     private @Nullable Origin origin;
@@ -33,7 +33,7 @@ final class RecordFollower {
     interface Events {
         void frame(RecordFollower from, RecordFrame frame);
 
-        /** @param cause null if the peer ended the call in good order */
+        /** The call has ended. {@code cause} is null if the peer completed it normally. */
         void ended(RecordFollower from, @Nullable Throwable cause);
     }
 
@@ -47,18 +47,22 @@ final class RecordFollower {
         return peer;
     }
 
-    /** When the peer last said anything, of {@link System#nanoTime}. */
+    /** Returns the {@link System#nanoTime} of the peer's last frame. */
     long heardNanos() {
         return call.lastReceivedNanos();
     }
 
-    /** Whose writes come in here; null before the first frame and after the end. */
+    /**
+     * Returns the writer whose writes this call delivers, or null before the first frame and after the call has ended.
+     */
     @Nullable
     Origin origin() {
         return call.isClosed() ? null : origin;
     }
 
-    /** What the peer has, by its last word; null if that is not to be trusted. */
+    /**
+     * Returns the state that the peer last reported, or null if there is none or it diverges from the local replica.
+     */
     @Nullable
     Statement said() {
         return said;
@@ -68,7 +72,7 @@ final class RecordFollower {
         said = statement;
     }
 
-    /** When the question was sent that the frame at hand answers, of {@link System#nanoTime}. */
+    /** Returns the {@link System#nanoTime} at which the latest probe was sent. */
     long askedNanos() {
         return askedNanos;
     }
@@ -79,7 +83,7 @@ final class RecordFollower {
         RecordSyncServiceGrpc.newStub(channel).follow(call).onNext(request);
     }
 
-    /** Asks what the peer has, unless it was asked a moment ago. */
+    /** Sends a probe, unless one is in flight or was sent recently. */
     void ask() {
         long now = System.nanoTime();
         if (!call.isClosed() && !asked && now - askedNanos >= QUESTION_NANOS) {
@@ -94,7 +98,6 @@ final class RecordFollower {
     }
 
     private void take(RecordFrame frame) {
-
         origin = RevisionCodec.decodeOrigin(frame.getOrigin().toByteArray());
         asked &= !frame.getAnswers();
         events.frame(this, frame);

@@ -15,21 +15,27 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How old this node's records are at most, and whether one that is not among them may be said not to exist.
+ * Tracks an upper bound on the staleness of the local records, and whether a missing record may be reported as
+ * nonexistent.
  *
- * <p><b>Age.</b> Every other member is asked all the time what it has. When that is here too, this copy has everything that
- * the member had answered for when it was asked. The oldest of these moments counts: whoever cannot be asked may be writing.
- * For members that this node has not heard of stands the age of its roster. All are differences on this node's own monotonic
- * clock: no two clocks have to agree.
+ * <p><b>Staleness.</b> This node continually probes every other member for its version vector. Once the local replica
+ * covers a response, it contains every write that the member had acknowledged when the probe was sent. The oldest such
+ * time over all members is the bound, because an unreachable member may still accept writes. The age of the membership
+ * list accounts for members that this node does not know yet. All times come from the local monotonic clock, so no two
+ * clocks need to agree.
  *
- * <p><b>Completeness.</b> A copy is complete when it has what a complete one has, or what all others have. Of that the disk
- * keeps that it was so once: such a copy is complete after a start also when the others cannot be asked, because both sides
- * of a partition answer. A copy that never was is not.
+ * <p><b>Completeness.</b> The replica is complete once it has caught up with a complete replica, or with all other
+ * replicas. That fact is persisted. After a restart, a replica that was once complete is complete again even if the
+ * others are unreachable, because both sides of a partition must serve. A replica that was never complete has to wait
+ * for them.
  *
- * <p>Written by the writer thread; what is public may be asked from any.
+ * <p>Only the writer thread updates this class. The public methods may be called from any thread.
  */
 public final class RecordFreshness {
-    /** While this copy is behind, so many answers of a member are remembered; the oldest ones are reached first. */
+    /**
+     * The responses kept per member while the local replica is behind. When the list is full the newest is replaced,
+     * because the oldest are caught up with first.
+     */
     private static final int PENDING_MAX = 8;
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -40,15 +46,15 @@ public final class RecordFreshness {
     private volatile @Nullable Age age;
     private volatile boolean complete;
 
-    /** @param alone there is nobody else who could have written */
+    /** The time as of which the replica is up to date. {@code alone} means that the cluster has no other member. */
     private record Age(long asOfNanos, boolean alone) {}
 
-    /** @param askedNanos before the question was sent */
+    /** A response to a probe. {@code probeSentNanos} was taken before the probe was sent. */
     private record Answer(VersionVector vector, boolean complete, long askedNanos) {}
 
     private static final class Member {
         final List<Answer> pending = new ArrayList<>();
-        /** All that it had at this moment is here. */
+        /** The local replica contains every write that the member had at this time. */
         @Nullable
         Long asOfNanos;
 
@@ -61,7 +67,7 @@ public final class RecordFreshness {
         }
 
         void settle(VersionVector here) {
-            // From the newest on: a member whose disk was set back may never have again what it said before.
+            // Check the newest first: if the member's disk was rolled back, an older response may never be covered.
             for (int i = pending.size() - 1; i >= 0; i--) {
                 Answer answer = pending.get(i);
                 if (here.covers(answer.vector)) {
@@ -76,22 +82,22 @@ public final class RecordFreshness {
     }
 
     /**
-     * To be called a few times a second.
+     * Updates the set of members. Must be called a few times a second.
      *
-     * @param others all members but this node
-     * @param rosterNanos as of when these were all; null: not known
+     * @param others all members except this node
+     * @param rosterNanos the time as of which that set was complete, or null if it is unknown
      */
     void roster(Set<String> others, @Nullable Long rosterNanos) {
         members.keySet().retainAll(others);
-        // Who was not there the last time came after it, and wrote nothing before.
+        // A new member joined after the previous membership list was current, so it has no writes from before then.
         others.forEach(other -> members.computeIfAbsent(other, id -> new Member(this.rosterNanos)));
         this.rosterNanos = rosterNanos == null ? this.rosterNanos : rosterNanos;
     }
 
     /**
-     * A member said what it has.
+     * Records a member's response to a probe.
      *
-     * @param isComplete by its own word
+     * @param isComplete whether the member considers its own replica complete
      */
     void answered(String peer, VersionVector vector, boolean isComplete, long askedNanos) {
         Member member = members.get(peer);
@@ -103,7 +109,7 @@ public final class RecordFreshness {
         }
     }
 
-    /** A member does not answer, or what it has cannot be taken. */
+    /** Records that a member does not respond, or that its writes cannot be applied. */
     void missed(String peer) {
         Member member = members.get(peer);
         if (member != null) {
@@ -112,10 +118,10 @@ public final class RecordFreshness {
     }
 
     /**
-     * To be called when writes have come in.
+     * Recomputes staleness and completeness. Call it after writes have arrived.
      *
-     * @param here all writes of this copy
-     * @param wasComplete by what the disk says
+     * @param here the version vector of the local replica
+     * @param wasComplete the persisted flag that the replica was complete before
      */
     void settle(VersionVector here, boolean wasComplete) {
         Collection<Member> all = members.values();
@@ -137,7 +143,7 @@ public final class RecordFreshness {
         return oldest == null ? null : new Age(oldest, members.isEmpty());
     }
 
-    /** In milliseconds, rounded up; -1 until every member was caught up with once since this node started. */
+    /** Returns the bound, rounded up, or -1 until this node has caught up with every member once since it started. */
     public long stalenessMillis() {
         Age known = age;
         if (known == null) {
@@ -147,18 +153,21 @@ public final class RecordFreshness {
         return (nanos + MILLI - 1) / MILLI;
     }
 
-    /** Stays so until this node ends: afterwards its records are old at most, see {@link #stalenessMillis}. */
+    /** Returns true once the replica is complete. It then stays complete, although it may become stale. */
     public boolean complete() {
         return complete;
     }
 
-    /** To be called before a record is said not to exist; throws {@link ProblemException} until {@link #complete}. */
+    /**
+     * Throws {@link ProblemException} until the replica is {@link #complete}. Call it before reporting a record as
+     * missing.
+     */
     public void requireComplete() {
         if (!complete) {
             throw Problem.retry(
                             Reason.NODE_STARTING,
                             RETRY_AFTER,
-                            "the others' records have not all arrived on this node: try again, or ask another node")
+                            "This node has not received all records from the other nodes yet. Retry, or use another node.")
                     .exception();
         }
     }

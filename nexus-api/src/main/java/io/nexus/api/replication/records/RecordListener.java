@@ -2,7 +2,7 @@ package io.nexus.api.replication.records;
 
 import io.nexus.crdt.records.RecordBatch;
 
-/** Hears of every change of this node's records after it is stored, on the writer thread: must not block or throw. */
+/** Notified on the writer thread after each change to the local records is stored. Must not block or throw. */
 @FunctionalInterface
 public interface RecordListener {
     void changed(RecordBatch batch);

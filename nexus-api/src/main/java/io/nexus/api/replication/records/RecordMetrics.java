@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What the records count. Thread-safe. */
+/** The metrics of record writes and record replication. Thread-safe. */
 public final class RecordMetrics {
     private static final String LIVE = "nexus_records";
     private static final String WRITE_SECONDS = "nexus_records_write_seconds";

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One transfer of another node's revisions to this one. As {@link RecordFollower}, used by the writer thread. */
+/** The client side of one bulk transfer of revisions from a peer. Writer thread only. */
 final class RecordPull {
     private static final Logger LOG = LoggerFactory.getLogger(RecordPull.class);
     private static final int IN_FLIGHT = 4;
@@ -30,7 +30,11 @@ final class RecordPull {
     private boolean over;
     private boolean complete;
 
-    /** @param end hears once that it is over, on the writer thread */
+    /**
+     * Creates the transfer without starting it.
+     *
+     * @param end notified once, on the writer thread, when the transfer has ended
+     */
     RecordPull(String peer, Records records, RecordMetrics metrics, Consumer<RecordPull> end) {
         this.peer = peer;
         this.records = records;
@@ -47,12 +51,12 @@ final class RecordPull {
         return call.lastReceivedNanos();
     }
 
-    /** After the end: true if all of it is here. */
+    /** Returns true if the transfer has ended and all of it was applied. */
     boolean complete() {
         return complete;
     }
 
-    /** After the end: true if what was wrong here was replaced too. */
+    /** Returns true if the transfer is complete and also replaced the corrupt local revisions. */
     boolean corrected() {
         return complete && kind == CatchUp.Kind.CORRECTION;
     }
@@ -61,13 +65,16 @@ final class RecordPull {
         RecordSyncServiceGrpc.newStub(channel).catchUp(request, call);
     }
 
-    /** What came so far stays; it counts when a later transfer is complete. */
+    /**
+     * Cancels the transfer. The revisions received so far stay in the store, but count only after a later transfer
+     * completes.
+     */
     void giveUp(String why) {
         if (over) {
             return;
         }
         over = true;
-        LOG.atInfo().addKeyValue("peer", peer).addKeyValue("why", why).log("transfer of records given up");
+        LOG.atInfo().addKeyValue("peer", peer).addKeyValue("why", why).log("Record transfer abandoned");
         call.cancel(why);
         end.accept(this);
     }
@@ -80,7 +87,7 @@ final class RecordPull {
         try {
             if (!apply(chunk)) {
                 metrics.future(peer);
-                giveUp("a write is stamped too far in the future: compare the clocks of the nodes");
+                giveUp("a write has a timestamp too far in the future; compare the clocks of the nodes");
                 return;
             }
         } catch (CorruptBytes e) {

@@ -12,12 +12,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Whether a node that answers has all records that are here: without one, nobody may be told to delete this copy.
+ * Tracks which reachable nodes have all the records of the local replica. Without such a node, the operator must not be
+ * advised to delete the local replica.
  *
- * <p>Writer thread only; {@link #complete} and what follows it may be asked from any.
+ * <p>{@link #heard} and {@link #look} run on the writer thread. The other methods may be called from any thread.
  */
 final class RecordRedundancyCheck {
-    /** Others say what they have twice a second while it changes: what is younger is on its way. */
+    /**
+     * Peers report a changed state twice a second, so writes younger than this may still be in flight and are ignored.
+     */
     private static final long YOUNG_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Map<UUID, VersionVector> said = new TreeMap<>();
@@ -29,7 +32,9 @@ final class RecordRedundancyCheck {
     private volatile Function<String, CompletableFuture<Boolean>> corrector =
             peer -> CompletableFuture.completedFuture(false);
 
-    /** @param byPeer puts this copy right by that of a node; true if it did. Any thread may call it */
+    /**
+     * Sets the function that repairs the local replica from a peer. It must be thread-safe and yield true on success.
+     */
     void serve(Function<String, CompletableFuture<Boolean>> byPeer) {
         corrector = byPeer;
     }
@@ -39,10 +44,10 @@ final class RecordRedundancyCheck {
     }
 
     /**
-     * To be called a few times a second.
+     * Recomputes the set of nodes. Must be called a few times a second.
      *
-     * @param here all writes of this copy
-     * @param answering nodes that can be reached
+     * @param here the version vector of the local replica
+     * @param answering the reachable nodes
      */
     void look(VersionVector here, Set<UUID> answering, long nowNanos) {
         said.keySet().retainAll(answering);
@@ -58,17 +63,17 @@ final class RecordRedundancyCheck {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** True if one of them has everything but what was written in the last few seconds. */
+    /** Returns true if a reachable node has all local writes except those of the last few seconds. */
     boolean complete() {
         return !whole.isEmpty();
     }
 
-    /** Those who have. */
+    /** Returns the reachable nodes that have all local writes except those of the last few seconds. */
     Set<UUID> whole() {
         return whole;
     }
 
-    /** Puts this copy right by the node's; true if that worked. */
+    /** Repairs the local replica from the node. Completes with true on success. */
     CompletableFuture<Boolean> correctBy(UUID node) {
         return corrector.apply(node.toString());
     }

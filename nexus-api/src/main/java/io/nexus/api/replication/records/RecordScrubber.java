@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all records of this node from its disk once in an interval, and holds them against the sums that were kept as they
- * were written: the exchange between nodes compares the sums only, so nobody else would find a row that changed on the
- * disk. What is wrong is replaced by what another node has, if one that answers has all; else it tells.
+ * Periodically reads all local records from disk and checks them against the digest that was maintained while writing.
+ * Peers compare only those maintained digests, so nothing else would find a row that changed on disk. The scrubber
+ * repairs corruption from a reachable node that has all records, and otherwise warns the operator.
  *
- * <p>One thread of its own, which reads at most 4 MiB a second. Other methods may be called from any thread.
+ * <p>It runs on its own thread and reads at most 4 MiB a second. Its methods may be called from any thread.
  */
 public final class RecordScrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordScrubber.class);
@@ -37,8 +37,10 @@ public final class RecordScrubber implements AutoCloseable {
     private volatile boolean damaged;
 
     /**
-     * @param interval between two readings
-     * @param failure hears that the store cannot be read
+     * Creates the scrubber without starting it.
+     *
+     * @param interval the pause between two scrubs
+     * @param failure notified if the store cannot be read
      */
     public RecordScrubber(Records records, RecordMetrics metrics, Duration interval, Consumer<Throwable> failure) {
         this.records = records;
@@ -52,22 +54,23 @@ public final class RecordScrubber implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(this::round, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** What the operator should know. */
+    /** Returns the warnings for the node's status. */
     public List<String> warnings() {
         if (!damaged) {
             return List.of();
         }
-        String what = "records (subscribers, sessions, devices) on this node's disk are not what was written";
+        String what = "The records (subscribers, sessions, devices) on this node's disk are corrupt";
         return List.of(
                 records.otherCopies().complete()
                         ? what
-                                + ": stop it, delete the directory records in its data directory and start it, then it has"
-                                + " them from the others"
-                        : what + ", and no other node that answers has them all. Do not delete them: bring the other"
-                                + " nodes back, or restore them from a backup, see docs/operations/disaster-recovery.md");
+                                + ". Stop the node, delete the directory records in its data directory, and start it again."
+                                + " It will then copy the records from the other nodes."
+                        : what
+                                + ", and no reachable node has them all. Do not delete them. Bring the other nodes back, or"
+                                + " restore the records from a backup; see docs/operations/disaster-recovery.md.");
     }
 
-    /** Reads nothing after it returned. */
+    /** Interrupts a running scrub and waits for it to stop. */
     @Override
     public void close() {
         thread.shutdownNow();
@@ -82,26 +85,27 @@ public final class RecordScrubber implements AutoCloseable {
         try {
             boolean unused = read();
         } catch (ReadRateLimiter.Interrupted e) {
-            LOG.atDebug().log("the records are not read any more");
+            LOG.atDebug().log("Record scrub interrupted");
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("the records cannot be read");
+            LOG.atError().setCause(e).log("Record scrub cannot read the store");
             failure.accept(e);
         }
     }
 
-    /** True if the disk has what was written, at the end. Blocks for as long as reading and correcting take. */
+    /** Scrubs once and repairs if needed, blocking until done. Returns true if the records are intact afterwards. */
     boolean read() {
         note(isIntact(false));
         if (damaged && isCorrected()) {
             note(true);
-            LOG.atInfo().log("the records on this node's disk were put right by another node's");
+            LOG.atInfo().log("Corrupt records on this node were repaired from another node");
         }
         return !damaged;
     }
 
     /**
-     * By each node that has all records, until the rows come to what was kept as they were written. If they never do, it is
-     * that sum which is wrong, as after a write over a row that had changed.
+     * Repairs from each node that has all records, until the rows match the maintained digest. If they never match
+     * although a repair succeeded, the digest itself is wrong and is recomputed. That happens when a write replaces a
+     * corrupt row.
      */
     private boolean isCorrected() {
         boolean isAny = false;
@@ -123,12 +127,16 @@ public final class RecordScrubber implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new ReadRateLimiter.Interrupted();
         } catch (ExecutionException e) {
-            LOG.atInfo().setCause(e).log("the records were not put right");
+            LOG.atInfo().setCause(e).log("Record repair failed");
             return false;
         }
     }
 
-    /** @param recount the rows are right: what is kept of them follows */
+    /**
+     * Returns true if the rows match the maintained digest.
+     *
+     * @param recount treat the rows as correct and adjust the digest to them
+     */
     private boolean isIntact(boolean recount) {
         try (RecordSnapshot snapshot = records.snapshot()) {
             RecordChecksum sum = RecordChecksum.of(snapshot, new ReadRateLimiter(BYTES_PER_SECOND));
@@ -149,7 +157,7 @@ public final class RecordScrubber implements AutoCloseable {
     private void note(boolean intact) {
         if (!intact && !damaged) {
             metrics.diverged();
-            LOG.atError().log("records on this node's disk are not what was written");
+            LOG.atError().log("Records on this node's disk are corrupt");
         }
         damaged = !intact;
     }

@@ -12,7 +12,7 @@ import io.nexus.crdt.records.Revision;
 import io.nexus.crdt.records.VersionVector;
 import java.util.List;
 
-/** Sends this node's revisions from one snapshot: what the other does not have, or all. Runs on a bulk thread. */
+/** Sends a peer the revisions that it lacks, or all revisions, from one snapshot. Runs on a bulk thread. */
 final class RecordSender implements Runnable {
     private static final int CHUNK_BYTES = 64 << 10;
 
@@ -53,7 +53,7 @@ final class RecordSender implements Runnable {
         }
     }
 
-    /** Others are put right by these. */
+    /** Verifies the snapshot, because the peer will overwrite its own records with it. */
     private static void requireIntact(RecordSnapshot snapshot) {
         boolean isIntact;
         try {
@@ -63,7 +63,7 @@ final class RecordSender implements Runnable {
         }
         if (!isIntact) {
             throw FlowControlledStream.status(
-                    Status.FAILED_PRECONDITION, "the records on this node's disk are wrong too");
+                    Status.FAILED_PRECONDITION, "The records on this node's disk are corrupt too.");
         }
     }
 }

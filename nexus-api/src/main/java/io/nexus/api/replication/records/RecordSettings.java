@@ -3,14 +3,15 @@ package io.nexus.api.replication.records;
 import java.time.Duration;
 
 /**
- * What the records of a node go by.
+ * The settings of record replication.
  *
- * @param syncInterval between statements of an idle replica, and between rounds of cleaning up
- * @param clockOffsetMax how far apart the clocks of two nodes may be; writes that are stamped later are not taken
+ * @param syncInterval the interval at which an idle replica reports its state, and at which tombstones are collected
+ * @param clockOffsetMax the maximum offset between the clocks of two nodes. A write whose timestamp is further in the
+ *     future is deferred.
  */
 public record RecordSettings(Duration syncInterval, Duration clockOffsetMax) {
-    /** Writes that may wait for the writer thread. */
+    /** The maximum number of writes queued for the writer thread. */
     static final int QUEUE_MAX = 4_096;
-    /** Own writes that are kept for followers. */
+    /** The size of the buffer of recent local writes that peers stream from. */
     static final long TAIL_BYTES = 8L << 20;
 }

@@ -29,17 +29,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the writes of the other nodes here: follows each of them directly, and fetches from whoever has it what cannot
- * come directly, because its writer is out of reach or gone. One transfer at a time. All on the writer thread.
+ * Brings the record writes of the other nodes to the local replica. It follows every peer for that peer's own writes.
+ * Writes whose origin is unreachable or gone are fetched in bulk from any peer that has them, one transfer at a time.
+ * All work runs on the writer thread.
  */
 public final class RecordSync implements AutoCloseable, RecordFollower.Events {
     private static final Logger LOG = LoggerFactory.getLogger(RecordSync.class);
     private static final long TICK_MILLIS = 250;
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
-    /** Whoever is silent for so long is not waited for. */
+    /** A peer that is silent for this long counts as unavailable, so that completeness does not wait for it. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Whoever writes all the time has always something that is nearly due: each look costs both sides a new connection. */
+    /**
+     * The minimum pause after a write with a future timestamp. A busy peer with a fast clock always has a write that is
+     * nearly due, and each retry costs both sides a new call.
+     */
     private static final long PUT_OFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long WARN_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -62,7 +66,11 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
     private volatile boolean closed;
     private volatile int followed;
 
-    /** @param rosterAgeMillis how old the roster of the peers is at most; -1: not known */
+    /**
+     * Creates the synchronizer without starting it.
+     *
+     * @param rosterAgeMillis an upper bound on the age of the membership list, or -1 if it is unknown
+     */
     public RecordSync(
             Records records,
             Peers peers,
@@ -79,9 +87,9 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
     }
 
     /**
-     * Blocks until it has looked who else is there.
+     * Starts following the peers, and blocks until the membership list has been read once.
      *
-     * @param founding the cluster is being founded, so that this copy, empty as it is, lacks nothing unless somebody says so
+     * @param founding the cluster is being bootstrapped, so the empty local replica is marked as having been complete
      */
     public void start(boolean founding) {
         CompletableFuture.runAsync(
@@ -97,7 +105,7 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
         records.otherCopies().serve(this::correct);
     }
 
-    /** Leaves the others alone; the records stay readable and writable. */
+    /** Stops replicating from peers. The local records stay readable and writable. */
     @Override
     public void close() {
         closed = true;
@@ -113,13 +121,13 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
             return;
         }
         long now = System.nanoTime();
-        long rosterAge = rosterAgeMillis.getAsLong(); // before the roster
+        long rosterAge = rosterAgeMillis.getAsLong(); // Read first, so that it bounds the age of the list.
         Set<String> roster = peers.others().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
         for (RecordFollower follower : List.copyOf(followers.values())) {
             if (!roster.contains(follower.peer())) {
-                drop(follower, "it is not in the cluster any more", 0);
+                drop(follower, "the peer is no longer a cluster member", 0);
             } else if (now - follower.heardNanos() > SILENCE_NANOS) {
-                drop(follower, "silent", 0);
+                drop(follower, "the peer sent nothing within the timeout", 0);
             } else if (now - follower.heardNanos() > PATIENCE_NANOS) {
                 records.freshness().missed(follower.peer());
             } else {
@@ -150,21 +158,24 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
         freshness.settle(records.replica().state().vector(), records.lives().whole());
         if (freshness.complete() && !wasComplete) {
             records.lives().becomeWhole(records.replica());
-            LOG.atInfo().addKeyValue("records", records.state().live()).log("the records of the others have arrived");
+            LOG.atInfo().addKeyValue("records", records.state().live()).log("Record replica is complete");
         }
     }
 
-    /** What is done now and then. */
+    /**
+     * Drops old tombstones, and rewrites as local writes the revisions of aborted transfers that their origin has lost.
+     * Runs once per sync interval.
+     */
     private void round(Set<UUID> others) {
         RecordReplica replica = records.replica();
-        // What a transfer still brings may be older than a tombstone that would be dropped now.
+        // A running transfer may still deliver a write older than a tombstone that would be dropped now.
         if (!fetches.underWay()) {
             metrics.dropped(replica.collect(others, COLLECT_MAX, records.now()));
             records.publish(replica.adopt(others, records.now()));
         }
     }
 
-    /* --------------- following --------------- */
+    /* --------------- following peers --------------- */
 
     private void follow(String peer) {
         boolean waits = notBefore.getOrDefault(peer, Long.MIN_VALUE / 2) - System.nanoTime() > 0;
@@ -183,12 +194,16 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
                         .build());
     }
 
-    /** @param pauseNanos 0: it is followed again at once; else nothing can be had from it now */
+    /**
+     * Ends the Follow call to a peer.
+     *
+     * @param pauseNanos the delay before the peer is followed again. If it is positive, the peer counts as unavailable.
+     */
     private void drop(RecordFollower follower, String why, long pauseNanos) {
         LOG.atDebug()
                 .addKeyValue("peer", follower.peer())
                 .addKeyValue("cause", why)
-                .log("following a node's records ended");
+                .log("Stopped following a peer's records");
         follower.close(why);
         if (pauseNanos > 0) {
             records.freshness().missed(follower.peer());
@@ -208,7 +223,7 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
         try {
             if (frame.getTooOld()) {
                 fetches.want(from.peer(), Extent.MISSING);
-                drop(from, "its recent writes do not reach back to here", 0);
+                drop(from, "the peer's buffer no longer has the next write", 0);
                 return;
             }
             if (frame.getWritesCount() > 0) {
@@ -230,8 +245,8 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
             LOG.atWarn()
                     .addKeyValue("peer", from.peer())
                     .addKeyValue("cause", e.getMessage())
-                    .log("damaged records arrived");
-            drop(from, "damaged", PAUSE_NANOS);
+                    .log("Received corrupt records");
+            drop(from, "the peer sent corrupt data", PAUSE_NANOS);
         }
     }
 
@@ -241,12 +256,15 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
         metrics.received(writes.size());
         switch (records.replica().tail(origin, frame.getPrev(), writes, records.now())) {
             case APPLIED -> {}
-            case GAP -> drop(from, "a gap", 0);
+            case GAP -> drop(from, "the peer's writes have a gap", 0);
             case FUTURE -> putOff(from, records.replica().dueInMillis(writes, records.now()));
         }
     }
 
-    /** No longer than needed: whoever changes the same record here meanwhile, later, would lose against what waits. */
+    /**
+     * Pauses a peer whose writes have future timestamps. The pause is as short as possible, because a local write to
+     * the same record during the pause would lose against the deferred write although it was made later.
+     */
     private void putOff(RecordFollower from, long dueInMillis) {
         metrics.future(from.peer());
         long now = System.nanoTime();
@@ -254,15 +272,15 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
             warnedNanos = now;
             LOG.atWarn()
                     .addKeyValue("peer", from.peer())
-                    .log("a node's clock is ahead: its records wait until they are due");
+                    .log("A peer's clock is ahead; its record writes are deferred until they are due");
         }
         long dueNanos = TimeUnit.MILLISECONDS.toNanos(dueInMillis);
         long pauseNanos = Math.max(PUT_OFF_NANOS, Math.min(dueNanos, PAUSE_NANOS));
-        drop(from, "stamped in the future", pauseNanos);
+        drop(from, "a write has a future timestamp", pauseNanos);
         records.thread().after(pauseNanos, this::tick);
     }
 
-    /* --------------- what others have --------------- */
+    /* --------------- peer state reports --------------- */
 
     private void heard(String peer, Statement statement) {
         RecordReplica replica = records.replica();
@@ -271,14 +289,16 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
         if (replica.wasSetBack(statement)) {
             LOG.atWarn()
                     .addKeyValue("peer", peer)
-                    .log("another node has writes of this one that are not here any more");
+                    .log("A peer has record writes from this node that are missing locally");
             records.renew();
         } else {
             records.lives().agrees(statement.node());
         }
         if (replica.diverges(statement) && unionIsDue(peer)) {
             metrics.diverged();
-            LOG.atError().addKeyValue("peer", peer).log("two copies of the records differ: taking all from there");
+            LOG.atError()
+                    .addKeyValue("peer", peer)
+                    .log("Record replicas differ despite identical writes; fetching all records from the peer");
             fetches.want(peer, Extent.EVERYTHING);
             return;
         }
@@ -302,7 +322,7 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
         return followers.values().stream().anyMatch(follower -> origin.equals(follower.origin()));
     }
 
-    /* --------------- fetching --------------- */
+    /* --------------- bulk transfers --------------- */
 
     private void fetched(RecordPull done) {
         if (!done.complete()) {
@@ -312,7 +332,7 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
         follow(done.peer());
     }
 
-    /** Puts this copy right by another that has all; false if that did not work. Any thread. */
+    /** Repairs the local replica from a peer that has all records. Completes with false on failure. Any thread. */
     private CompletableFuture<Boolean> correct(String peer) {
         return records.betweenWrites(() -> fetches.correct(peer)).thenCompose(Function.identity());
     }

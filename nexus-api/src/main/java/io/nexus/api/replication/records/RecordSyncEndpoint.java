@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves this node's records to the others: one thread for all followers, at most two for whole transfers. */
+/** Serves the local records to peers. One thread serves all Follow calls, and at most two serve bulk transfers. */
 public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordSyncEndpoint.class);
     private static final int SESSIONS_MAX = 64;
@@ -44,7 +44,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
         this.settings = settings;
     }
 
-    /** Before the server takes calls. */
+    /** Starts the periodic state reports and keep-alives. Call it before the server accepts calls. */
     public void start() {
         ScheduledFuture<?> unused =
                 serving.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -55,7 +55,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
             try {
                 session.tick();
             } catch (RuntimeException e) {
-                LOG.atWarn().setCause(e).log("follower of records dropped");
+                LOG.atWarn().setCause(e).log("Dropped a record follower after an unexpected failure");
                 sessions.remove(session);
                 session.close();
             }
@@ -68,11 +68,14 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
         Questions questions = new Questions(out);
         out.setOnReadyHandler(questions::ready);
         out.setOnCancelHandler(questions::end);
-        out.setOnCloseHandler(questions::end); // also when it is this node that ends the call
+        out.setOnCloseHandler(questions::end); // Also runs when this node ends the call.
         return questions;
     }
 
-    /** What a follower sends: the first message opens its session. On one gRPC thread at a time. */
+    /**
+     * Handles the requests of one Follow call. The first opens the stream, and each later one is a probe. Called on one
+     * gRPC thread at a time.
+     */
     private final class Questions implements StreamObserver<RecordFollow> {
         private final ServerCallStreamObserver<RecordFrame> out;
         private @Nullable RecordTailSender session;
@@ -87,7 +90,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
             if (open != null) {
                 open.ask();
             } else if (sessions.size() >= SESSIONS_MAX || serving.isShutdown()) {
-                out.onError(status(Status.UNAVAILABLE, "too many followers, or the node is stopping"));
+                out.onError(status(Status.UNAVAILABLE, "This node has too many record followers, or it is stopping."));
             } else {
                 open(question);
             }
@@ -101,7 +104,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
                 sessions.add(opened);
                 opened.open();
             } catch (CorruptBytes e) {
-                out.onError(status(Status.INVALID_ARGUMENT, "vector: " + e.getMessage()));
+                out.onError(status(Status.INVALID_ARGUMENT, "The version vector is corrupt: " + e.getMessage()));
             }
         }
 
@@ -130,7 +133,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
         }
     }
 
-    /** Followers at this moment. */
+    /** Returns the number of open Follow calls. */
     int followers() {
         return sessions.size();
     }
@@ -140,7 +143,7 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
         try {
             serving.execute(session::close);
         } catch (RejectedExecutionException e) {
-            LOG.atDebug().log("a follower of records left while the node was stopping");
+            LOG.atDebug().log("A record follower disconnected while the node was stopping");
         }
     }
 
@@ -150,20 +153,22 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
         try {
             bulk.execute(new RecordSender(records, request, new FlowControlledStream<>(out)));
         } catch (RejectedExecutionException e) {
-            out.onError(status(Status.RESOURCE_EXHAUSTED, "busy with other transfers: ask another node, or later"));
+            out.onError(status(
+                    Status.RESOURCE_EXHAUSTED,
+                    "This node is busy with other record transfers. Retry later, or use another node."));
         }
     }
 
-    /** Sends its followers away; before the records are closed. Idempotent. */
+    /** Ends all calls and stops the threads. Call it before closing the records. Idempotent. */
     @Override
     public void close() {
         if (serving.isShutdown()) {
             return;
         }
         serving.execute(
-                () -> sessions.forEach(session -> session.fail(status(Status.UNAVAILABLE, "the node is stopping"))));
+                () -> sessions.forEach(session -> session.fail(status(Status.UNAVAILABLE, "The node is stopping."))));
         serving.shutdown();
-        bulk.shutdownNow(); // they hold snapshots of a store that is about to be closed
+        bulk.shutdownNow(); // Transfers hold snapshots of a store that is about to be closed.
         Threads.awaitTermination(serving, CLOSE_SECONDS, "records-serve");
         Threads.awaitTermination(bulk, CLOSE_SECONDS, "records-bulk");
     }

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Between messages and values of the records. Stateless; reading fails with {@link CorruptBytes}. */
+/**
+ * Converts between the protobuf messages of record replication and domain values. Stateless. Decoding throws
+ * {@link CorruptBytes} on invalid input.
+ */
 final class RecordSyncMapper {
     private RecordSyncMapper() {}
 
@@ -35,7 +38,9 @@ final class RecordSyncMapper {
         return StateCodec.decode(bytes.toByteArray());
     }
 
-    /** @param writes encoded, and not changed any more */
+    /**
+     * Adds encoded writes and their checksum to the frame. The arrays are not copied and must not change afterwards.
+     */
     static void put(RecordFrame.Builder frame, List<byte[]> writes) {
         CRC32C crc = new CRC32C();
         for (byte[] write : writes) {
@@ -78,7 +83,7 @@ final class RecordSyncMapper {
 
     private static void require(boolean intact) {
         if (!intact) {
-            throw new CorruptBytes("records with a wrong checksum");
+            throw new CorruptBytes("The received records do not match their checksum.");
         }
     }
 
@@ -97,7 +102,7 @@ final class RecordSyncMapper {
             case ABSENCE -> CatchUp.Kind.ABSENCE;
             case UNION -> CatchUp.Kind.UNION;
             case CORRECTION -> CatchUp.Kind.CORRECTION;
-            case UNRECOGNIZED -> throw new CorruptBytes("a transfer of a kind that is not known");
+            case UNRECOGNIZED -> throw new CorruptBytes("The record transfer is of an unknown kind.");
         };
     }
 }

@@ -12,20 +12,18 @@ import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * One follower of this node's records: a sequence number, and nothing queued. Sends while the transport takes it; at once
- * after a pause of two milliseconds, else when they are over. All but {@link #wake} runs on the serving thread.
+ * The server side of one Follow call. It streams this node's own record writes from a cursor, reports the replica's
+ * state periodically, and responds to probes. All methods except {@link #wake}, {@link #open} and {@link #ask} run on
+ * the serving thread.
  */
 final class RecordTailSender extends LiveStreamSender<RecordFrame> {
     private static final int FRAME_BYTES = 64 << 10;
 
     private final Records records;
     private final VersionVector theirs;
-
     private final long statementNanos;
-
     private final Runnable wake = this::wake;
     private volatile boolean asked = true;
-
     private long saidNanos;
     private RecordState said = RecordState.EMPTY;
     private boolean saidOnce;
@@ -51,7 +49,7 @@ final class RecordTailSender extends LiveStreamSender<RecordFrame> {
         wake();
     }
 
-    /** The follower asks what is here; not again before it is answered. Any thread; does not block. */
+    /** Registers a probe from the peer, which sends no other until it gets the response. Any thread; does not block. */
     void ask() {
         asked = true;
         wake();
@@ -60,12 +58,12 @@ final class RecordTailSender extends LiveStreamSender<RecordFrame> {
     @Override
     protected void sendAvailable() {
         while (canSend() && sendWrites()) {
-            // As long as there are some.
+            // Continue until the transport is full or all writes are sent.
         }
         sayIfDue();
     }
 
-    /** True if there may be more. */
+    /** Sends one frame of writes. Returns true if there may be more. */
     private boolean sendWrites() {
         OwnTail now = records.tail();
         if (now != tail) {
@@ -95,7 +93,7 @@ final class RecordTailSender extends LiveStreamSender<RecordFrame> {
         long now = System.nanoTime();
         boolean answers = asked;
         boolean complete = records.freshness().complete();
-        RecordState state = records.state(); // after the question: it has all that was answered for before
+        RecordState state = records.state(); // Read after the probe flag, to include all writes acknowledged before it.
         boolean says = !saidOnce || (answers && state != said) || now - saidNanos >= statementNanos;
         if (!says && !answers) {
             return;
@@ -113,7 +111,7 @@ final class RecordTailSender extends LiveStreamSender<RecordFrame> {
         emit(frame.build());
     }
 
-    /** Says what is due, or only that this node is there. */
+    /** Sends a state report if one is due, or else a keep-alive. */
     void tick() {
         flush();
         if (isKeepAliveDue()) {

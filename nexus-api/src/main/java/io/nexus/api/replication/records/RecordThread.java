@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that writes the records. What a task throws is a failure of the disk, or a broken invariant: it is told
- * once, and nothing is written any more.
+ * The single thread that writes the records. An exception from a task means a disk failure or a broken invariant. It is
+ * reported once, and no task runs afterwards.
  */
 final class RecordThread implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(RecordThread.class);
@@ -27,18 +27,18 @@ final class RecordThread implements Executor {
         this.failure = failure;
     }
 
-    /** Throws RejectedExecutionException once it has ended. */
+    /** Queues a task. Throws {@link RejectedExecutionException} after shutdown. */
     @Override
     public void execute(Runnable task) {
         executor.execute(() -> guarded(task));
     }
 
-    /** For what is of no use once the thread has ended. */
+    /** Queues a task, or drops it after shutdown. */
     void offer(Runnable task) {
         try {
             execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.atDebug().log("something came when the records had ended");
+            LOG.atDebug().log("Dropped a task because the record writer has stopped");
         }
     }
 
@@ -51,7 +51,7 @@ final class RecordThread implements Executor {
         try {
             ScheduledFuture<?> unused = executor.schedule(() -> guarded(task), nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.atDebug().log("something was put off when the records had ended");
+            LOG.atDebug().log("Dropped a delayed task because the record writer has stopped");
         }
     }
 
@@ -67,7 +67,10 @@ final class RecordThread implements Executor {
         }
     }
 
-    /** Finishes what is queued, then the last task, unless something failed. False if it had ended already. */
+    /**
+     * Runs the queued tasks and then {@code last}, unless a task has failed, and waits for the thread to stop. Returns
+     * false if shutdown had already begun.
+     */
     synchronized boolean end(Runnable last) {
         if (ended) {
             return false;

@@ -5,14 +5,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of one record, decided on the writer thread.
+ * A write of one record. Its value is computed on the writer thread.
  *
- * @param stamp of the write that a backup has, which loses against whatever is newer; {@value #NEW}: it is a new one
- * @param value of the record as it stands, null if it does not exist, to what it shall be: null deletes it. What it throws
- *     is the answer, and nothing is written.
+ * @param stamp the original timestamp of a write restored from a backup, which loses against any newer write;
+ *     {@value #NEW} for a new write
+ * @param value maps the current revision (null if the record does not exist) to the new value (null to delete the
+ *     record). If it throws a {@code ProblemException}, the write fails with it and nothing is written.
  */
 public record RecordWrite(String key, long stamp, Function<@Nullable Revision, byte @Nullable []> value) {
-    /** A new one. */
+    /** Creates a new write, which gets the current timestamp. */
     public RecordWrite(String key, Function<@Nullable Revision, byte @Nullable []> value) {
         this(key, NEW, value);
     }

@@ -30,11 +30,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of this node. Writes are answered when the disk has them; many that arrive together share one sync of it.
- * No other node is asked: that is what makes both sides of a partition writable.
+ * The local replica of the records. A write is acknowledged once it is on the local disk, and concurrent writes share
+ * one fsync. No other node takes part, which keeps both sides of a partition writable.
  *
- * <p>Reading from any thread, may block on disk. Writing from any thread, never blocks; futures complete on the writer
- * thread and fail with {@link ProblemException}. A failure of the disk goes to the handler given, and ends the process.
+ * <p>Any thread may read, which may block on disk. Any thread may write, which never blocks: the future completes on
+ * the writer thread, or fails with {@link ProblemException}. A disk failure goes to the failure handler, which ends the
+ * process.
  */
 public final class Records implements AutoCloseable {
     private static final int GROUP_MAX = 256;
@@ -57,10 +58,10 @@ public final class Records implements AutoCloseable {
     private volatile OwnTail tail;
 
     /**
-     * What it needs.
+     * The dependencies of the replica.
      *
-     * @param store closed by this object
-     * @param failure hears that the disk failed
+     * @param store closed by {@link Records#close}
+     * @param failure notified of a disk failure
      */
     public record Setup(
             RecordDisk store,
@@ -73,14 +74,14 @@ public final class Records implements AutoCloseable {
     private record Waiting(RecordWrite write, long sinceNanos, CompletableFuture<Written> answer) {}
 
     /**
-     * A write that is on disk.
+     * A durable write.
      *
-     * @param revision a tombstone if the record was deleted
+     * @param revision the new revision, which is a tombstone if the record was deleted
      * @param created the record did not exist before
      */
     public record Written(Revision revision, boolean created) {}
 
-    /** Opens the replica; {@link #start} comes before the first write. Blocks on disk. */
+    /** Opens the replica. Blocks on disk. */
     public Records(Setup setup) {
         this.nodeId = setup.nodeId();
         this.store = setup.store();
@@ -93,24 +94,23 @@ public final class Records implements AutoCloseable {
         metrics.gauges(() -> store.state().live(), queued::get, freshness::stalenessMillis);
     }
 
-    /** Of this node. */
     public String nodeId() {
         return nodeId;
     }
 
     /* --------------- reading --------------- */
 
-    /** Null if the record does not exist. */
+    /** Returns the current revision, or null if the record does not exist. */
     public @Nullable Revision get(String key) {
         Revision revision = store.get(key);
         return revision != null && revision.live() ? revision : null;
     }
 
     /**
-     * Records in the order of their keys.
+     * Returns up to {@code max} records in key order.
      *
-     * @param prefix of their keys
-     * @param after only keys greater than this one; empty: from the first
+     * @param prefix the prefix of their keys
+     * @param after only greater keys are returned; empty to start at the first key
      */
     public List<Revision> list(String prefix, String after, int max) {
         List<Revision> found = new ArrayList<>();
@@ -138,12 +138,12 @@ public final class Records implements AutoCloseable {
         return found;
     }
 
-    /** What was overwritten by writes at the same time, the newest first. */
+    /** Returns the writes that lost against a concurrent write, newest first. */
     public List<Conflict> conflicts(int max) {
         return store.conflicts(max);
     }
 
-    /** All records at one moment; to be closed. */
+    /** Returns a point-in-time view of all records. The caller closes it. */
     public RecordSnapshot snapshot() {
         return store.snapshot();
     }
@@ -152,13 +152,13 @@ public final class Records implements AutoCloseable {
         return store.state();
     }
 
-    /** To be asked before anything is read: what is read is at least of then. */
+    /** Returns position and staleness. Call it before reading, so that the data read is at least this fresh. */
     public RecordAge age() {
         long staleness = freshness.stalenessMillis();
         return new RecordAge(RecordAge.position(store.state().vector()), staleness);
     }
 
-    /** How this copy stands against the others'. */
+    /** Returns the staleness and completeness of this replica. */
     public RecordFreshness freshness() {
         return freshness;
     }
@@ -167,7 +167,10 @@ public final class Records implements AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Runs a short task while nothing is being written, on the writer thread; fails if the task does, or at the end. */
+    /**
+     * Runs a short task on the writer thread, between two writes. The future fails if the task throws or the replica is
+     * closed.
+     */
     public <T> CompletableFuture<T> betweenWrites(Supplier<T> task) {
         try {
             return CompletableFuture.supplyAsync(task, thread);
@@ -182,9 +185,11 @@ public final class Records implements AutoCloseable {
         if (queued.incrementAndGet() > RecordSettings.QUEUE_MAX) {
             queued.decrementAndGet();
             metrics.overloaded();
-            return CompletableFuture.failedFuture(
-                    Problem.retry(Reason.OVERLOADED, RETRY_AFTER, "too many records are being written on this node")
-                            .exception());
+            return CompletableFuture.failedFuture(Problem.retry(
+                            Reason.OVERLOADED,
+                            RETRY_AFTER,
+                            "This node's queue of record writes is full. Retry later, or use another node.")
+                    .exception());
         }
         Waiting waiting = new Waiting(write, System.nanoTime(), new CompletableFuture<>());
         queue.add(waiting);
@@ -253,13 +258,13 @@ public final class Records implements AutoCloseable {
                 ? replica.write(write.key(), value, time.millis())
                 : replica.restore(write.key(), value, write.stamp(), time.millis());
         if (written == null) {
-            throw Problem.of(Reason.VERSION_MISMATCH, "there is a later write of %s", write.key())
+            throw Problem.of(Reason.VERSION_MISMATCH, "A newer write of %s exists.", write.key())
                     .exception();
         }
         return new Written(written, before == null);
     }
 
-    /* --------------- for the exchange with other nodes; on the writer thread --------------- */
+    /* --------------- for replication; writer thread only unless noted --------------- */
 
     RecordThread thread() {
         return thread;
@@ -281,14 +286,14 @@ public final class Records implements AutoCloseable {
         return time.millis();
     }
 
-    /** This node goes on writing under a new name. */
+    /** Switches this node to a new writer incarnation. */
     void renew() {
         lives.renew(replica);
         tail = newTail();
         wake();
     }
 
-    /** Own writes that are durable now. */
+    /** Makes local writes available to peers. They must be durable already. */
     void publish(List<Revision> written) {
         if (!written.isEmpty()) {
             written.forEach(tail::append);
@@ -296,12 +301,12 @@ public final class Records implements AutoCloseable {
         }
     }
 
-    /** Any thread. */
+    /** Returns the buffer of recent local writes. Any thread. */
     OwnTail tail() {
         return tail;
     }
 
-    /** @param wake is run when there is something new to say; must not block */
+    /** Registers a callback that runs when there is something new to send to peers. It must not block. Any thread. */
     void addWake(Runnable wake) {
         wakes.add(wake);
     }
@@ -328,7 +333,7 @@ public final class Records implements AutoCloseable {
         wake();
     }
 
-    /** Ends what is under way and says on disk that nothing was lost. Blocks. Idempotent. */
+    /** Finishes the tasks queued on the writer thread and records a clean shutdown on disk. Blocks. Idempotent. */
     @Override
     public void close() {
         if (thread.end(() -> lives.endInOrder(replica))) {
@@ -340,8 +345,9 @@ public final class Records implements AutoCloseable {
     private void refuseAll() {
         for (Waiting waiting = queue.poll(); waiting != null; waiting = queue.poll()) {
             waiting.answer()
-                    .completeExceptionally(Problem.retry(Reason.NODE_STARTING, RETRY_AFTER, "the node is stopping")
-                            .exception());
+                    .completeExceptionally(
+                            Problem.retry(Reason.NODE_STARTING, RETRY_AFTER, "This node is stopping. Use another node.")
+                                    .exception());
         }
     }
 }

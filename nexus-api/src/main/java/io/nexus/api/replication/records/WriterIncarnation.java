@@ -15,11 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Under which incarnation this node writes. Sequence numbers must never be used twice, also when the disk is an older
- * image of itself. So a new incarnation is taken after an end that was not in order; after one in order the old name is
- * used again only if every other node said first that it knows no more of it. An incarnation is made of the time and a
- * random number, so that two runs from the same image do not draw the same. Here is remembered too whether the copy was
- * complete once, see {@link RecordFreshness}. Writer thread only.
+ * Chooses the incarnation under which this node writes records.
+ *
+ * <p>A sequence number must never be used twice within an incarnation, even if the disk was rolled back to an older
+ * image. So the node takes a new incarnation after an unclean shutdown. After a clean shutdown it reuses the old one
+ * only if, before its first write, every other node has confirmed that it knows no later write. An incarnation combines
+ * the time with a random number, so that two runs from the same disk image choose different ones.
+ *
+ * <p>This class also persists whether the replica was ever complete (see {@link RecordFreshness}). Writer thread only.
  */
 final class WriterIncarnation {
     private static final Logger LOG = LoggerFactory.getLogger(WriterIncarnation.class);
@@ -57,35 +60,36 @@ final class WriterIncarnation {
         return replica;
     }
 
-    /** False while the name of the last run may be used up: a write must take a new one. */
+    /** Returns false while reusing the previous incarnation is unsafe. A write must then take a new one first. */
     boolean proven() {
         return proven;
     }
 
-    /** A node knows no more of this one's writes than there are here. */
+    /** Records that a peer has no writes from this node that the local replica lacks. */
     void agrees(UUID other) {
         agreed.add(other);
     }
 
+    /** Marks the previous incarnation as safe to reuse if all the given members have confirmed it. */
     void expect(Set<UUID> others) {
         proven |= agreed.containsAll(others);
     }
 
     void renew(RecordReplica replica) {
-        long last = replica.self().incarnation() >> RANDOM_BITS; // by a clock that may have been ahead
+        long last = replica.self().incarnation() >> RANDOM_BITS; // The clock may have been ahead then.
         long incarnation = Math.max(time.millis(), last + 1) << RANDOM_BITS | random.nextInt(1 << RANDOM_BITS);
         store.keep(new RecordLife(incarnation, false, whole));
         replica.renew(new Origin(node, incarnation), openedMillis);
         proven = true;
-        LOG.atInfo().addKeyValue("incarnation", incarnation).log("this node writes records under a new incarnation");
+        LOG.atInfo().addKeyValue("incarnation", incarnation).log("This node writes records under a new incarnation");
     }
 
-    /** How far apart the clocks of two nodes may be. Any thread. */
+    /** Returns the maximum offset between the clocks of two nodes. Any thread. */
     long offsetMaxMillis() {
         return settings.clockOffsetMax().toMillis();
     }
 
-    /** This copy was complete, in this run or before. */
+    /** Returns true if the replica has been complete, in this run or an earlier one. */
     boolean whole() {
         return whole;
     }

@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Repair call to one peer: a question, its answer, the next question. {@link #ask} blocks its one caller; cancel is
- * for any thread.
+ * The client side of one Repair call, which alternates requests and replies. {@link #ask} blocks and belongs to one
+ * thread. Any thread may call {@link #cancel}.
  */
 public final class RepairCall {
-    /** The source reads all its rows before its first answer. */
+    /** The timeout is long because the source reads all its rows before its first reply. */
     private static final long ANSWER_SECONDS = 120;
 
-    private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>(); // one answer for each question
+    private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>(); // One reply per request.
     private volatile @Nullable ClientCallStreamObserver<RepairRequest> call;
 
     private record Arrival(
@@ -31,24 +31,28 @@ public final class RepairCall {
         FeedServiceGrpc.newStub(channel).repair(new Answers());
     }
 
-    /** @throws IOException if the call is over, or no answer comes */
+    /**
+     * Sends a request and waits for its reply.
+     *
+     * @throws IOException if the call has ended or the reply times out
+     */
     public RepairReply ask(RepairRequest question) throws IOException, InterruptedException {
         ClientCallStreamObserver<RepairRequest> started = call;
         if (started == null) {
-            throw new IOException("the call was not started");
+            throw new IOException("The repair call has not been started.");
         }
         started.onNext(question);
         Arrival arrival = arrivals.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
         if (arrival == null) {
-            throw new IOException("silent for " + ANSWER_SECONDS + " s");
+            throw new IOException("The repair source did not reply within " + ANSWER_SECONDS + " s.");
         }
         if (arrival.reply == null) {
-            throw new IOException("the source ended the repair", arrival.cause);
+            throw new IOException("The source ended the repair.", arrival.cause);
         }
         return arrival.reply;
     }
 
-    /** The source said that its own copy is not what it should be. */
+    /** Returns true if the call failed because the source found its own replica corrupt. */
     public static boolean sourceIsWrong(IOException failure) {
         return failure.getCause() != null
                 && Status.fromThrowable(failure.getCause()).getCode() == Status.Code.DATA_LOSS;
@@ -57,7 +61,7 @@ public final class RepairCall {
     public void cancel() {
         ClientCallStreamObserver<RepairRequest> started = call;
         if (started != null) {
-            started.cancel("the repair is over", null);
+            started.cancel("The repair has ended.", null);
         }
     }
 

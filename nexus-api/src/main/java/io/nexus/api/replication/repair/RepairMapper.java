@@ -20,11 +20,11 @@ import io.nexus.crdt.repair.RepairPlan.Next;
 import io.nexus.crdt.repair.RepairSource;
 import java.util.List;
 
-/** Between messages and values of a repair. Stateless. */
+/** Converts between the protobuf messages of a repair and domain values. Stateless. */
 public final class RepairMapper {
     private RepairMapper() {}
 
-    /* --------------- questions --------------- */
+    /* --------------- requests --------------- */
 
     public static RepairRequest question(Next.Expand expand) {
         RepairRequest.Builder request = RepairRequest.newBuilder();
@@ -38,8 +38,9 @@ public final class RepairMapper {
         return request.build();
     }
 
-    /* --------------- answers --------------- */
+    /* --------------- replies --------------- */
 
+    /** Builds the first reply: the position of the source's snapshot and the fingerprint of all its rows. */
     public static RepairReply offer(Position position, RangePrint whole) {
         byte[] bytes = PositionCodec.encode(position);
         return RepairReply.newBuilder()
@@ -64,7 +65,11 @@ public final class RepairMapper {
         return reply.build();
     }
 
-    /** @throws io.nexus.crdt.CorruptBytes if the reply is not what was sent */
+    /**
+     * Decodes the position of the source's snapshot.
+     *
+     * @throws io.nexus.crdt.CorruptBytes if the checksum does not match
+     */
     public static Position position(RepairReply offer) {
         return PositionCodec.decode(FeedMapper.checked(offer.getPosition(), offer.getCrc32C()));
     }
@@ -73,12 +78,20 @@ public final class RepairMapper {
         return print(offer.getWhole());
     }
 
-    /** @throws io.nexus.crdt.CorruptBytes if these are no expansions of their ranges */
+    /**
+     * Decodes the subranges or row digests of each requested range.
+     *
+     * @throws io.nexus.crdt.CorruptBytes if an expansion does not fit its range
+     */
     public static List<Expansion> expansions(RepairReply reply) {
         return reply.getExpansionsList().stream().map(RepairMapper::expansion).toList();
     }
 
-    /** @throws io.nexus.crdt.CorruptBytes if the reply is not what was sent */
+    /**
+     * Decodes the fetched rows.
+     *
+     * @throws io.nexus.crdt.CorruptBytes if the checksum does not match
+     */
     public static List<RowChange> rows(RepairReply reply) {
         return RowCodec.decode(FeedMapper.checked(reply.getRows(), reply.getCrc32C()));
     }

@@ -6,7 +6,7 @@ import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot of the store as a repair reads it, at its pace. Belongs to the thread of the repair. */
+/** Gives a repair rate-limited access to the rows of a store snapshot. Used by the repair's thread only. */
 public record SnapshotRows(StoreSnapshot snapshot, IntConsumer pace) implements SortedRows {
     /** The read rate of a repair on either side. Repairs share the disk with client requests. */
     public static final long BYTES_PER_SECOND = 64L << 20;

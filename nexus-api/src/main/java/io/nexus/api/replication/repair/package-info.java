@@ -1,4 +1,4 @@
-/** Detects corrupt replicas and provides the parts of the repair protocol. */
+/** The parts of the repair protocol, which finds the rows that differ between two replicas by comparing key ranges. */
 @NullMarked
 package io.nexus.api.replication.repair;
 

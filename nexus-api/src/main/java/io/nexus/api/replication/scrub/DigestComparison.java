@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the digests of this node's copies with those that the others told by heartbeat, where both were at the same
- * seq of the same incarnation. Thread-safe, does not block.
+ * Compares the digests of local replicas with those that peers report in their heartbeats. Two digests are comparable
+ * only at the same seq of the same incarnation. Thread-safe and non-blocking.
  */
 public final class DigestComparison {
     private final FeedHub hub;
@@ -27,7 +27,7 @@ public final class DigestComparison {
         this.groups = groups;
     }
 
-    /** A segment in which another node has or had other rows at an equal position; empty if none is known. */
+    /** Returns a peer whose digest of the segment differs from the local one at the same position, if one is known. */
     public Optional<PeerProgress.Progress> difference(int segment) {
         return progress.of(segment).stream()
                 .filter(peer -> differs(segment, peer))
@@ -35,8 +35,9 @@ public final class DigestComparison {
     }
 
     /**
-     * Which side is wrong if every copy is what its own position says: the smaller one of the members that were heard at one
-     * position, and whoever follows them; of two equal sides the one without the owner.
+     * Decides whether the local replica is the wrong one when two replicas differ although each matches its own
+     * position. The voting replicas with a comparable digest vote, and the minority is wrong, together with the read
+     * replicas that agree with it. In a tie, the side without the leader is wrong.
      */
     public boolean weAreWrong(int segment) {
         List<String> members = members(segment);

@@ -20,15 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has every segment read once in an interval and compared with all that is known of it: an incremental digest does not
- * see a row that changed on disk. Compares digests with other nodes every few seconds, and reads a segment at
- * once where they differ. One thread of its own.
+ * Reads and verifies every segment once per interval, because an incrementally maintained digest does not notice a row
+ * that changed on disk. It also compares digests with other nodes every few seconds, and scrubs a segment immediately
+ * if they differ. Runs on its own thread.
  */
 public final class Scrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
     private static final long BYTES_PER_SECOND = 16L << 20;
     private static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** A difference is looked into again after this time: the other side may be the wrong one, and take its time. */
+    /**
+     * The delay before a digest mismatch is investigated again. The peer may be the wrong side and need time to repair.
+     */
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final long CLOSE_MILLIS = 5_000;
@@ -41,22 +43,23 @@ public final class Scrubber implements AutoCloseable {
     private volatile int done;
     private volatile boolean closed;
 
-    /** Reads a whole segment and compares what it finds; blocks, and tells whoever mends it what is wrong. */
+    /** Reads and verifies a whole segment, and reports any corruption for repair. Blocks. */
     @FunctionalInterface
     public interface Reading {
         /**
-         * @param pace hears the bytes that were read; it may block, or throw to end the reading
-         * @return null if the segment has no rows yet
+         * Returns the recomputed digest and counts, or null if the segment has no rows yet.
+         *
+         * @param pace receives the number of bytes read. It may block, or throw to abort the scan.
          */
         @Nullable
         Recount read(int segment, IntConsumer pace);
     }
 
     /**
-     * What the scrubber works with.
+     * The dependencies of the scrubber.
      *
-     * @param interval in which every segment is read once
-     * @param fatal hears that the store cannot be read
+     * @param interval the time in which every segment is read once
+     * @param fatal notified if the store cannot be read
      */
     public record Ports(
             Reading reading,
@@ -80,7 +83,7 @@ public final class Scrubber implements AutoCloseable {
         thread.start();
     }
 
-    /** Reads nothing after it returned. */
+    /** Interrupts a running scan and waits for the thread to stop. */
     @Override
     public void close() {
         closed = true;
@@ -110,10 +113,10 @@ public final class Scrubber implements AutoCloseable {
                 }
             }
         } catch (InterruptedException | ReadRateLimiter.Interrupted e) {
-            LOG.atDebug().log("scrubbing ends");
+            LOG.atDebug().log("Scrubber stopped");
         } catch (RuntimeException e) {
             if (!closed) {
-                LOG.atError().setCause(e).log("scrubbing ended");
+                LOG.atError().setCause(e).log("Scrubber failed");
                 ports.fatal.accept(e);
             }
         }
@@ -146,14 +149,14 @@ public final class Scrubber implements AutoCloseable {
                     .addKeyValue("stream", segment)
                     .addKeyValue("peer", other.nodeId())
                     .addKeyValue("seq", other.seq())
-                    .log("two copies differ at an equal position, reading this one");
+                    .log("Two replicas differ at the same position; scrubbing the local one");
             if (intact(segment, new ReadRateLimiter(BYTES_PER_SECOND)) && comparison.weAreWrong(segment)) {
                 ports.hub.foundWrong(segment);
             }
         }
     }
 
-    /** False if the rows are not what the position says; then whoever mends it has heard of it. */
+    /** Returns false if the rows do not match the position. The verifier has then reported the corruption. */
     private boolean intact(int segment, ReadRateLimiter pace) {
         try {
             Recount found = ports.reading.read(segment, pace);
@@ -162,7 +165,7 @@ public final class Scrubber implements AutoCloseable {
             }
             return found == null || found.intact();
         } catch (StorageFailure e) {
-            LOG.atError().addKeyValue("stream", segment).setCause(e).log("the rows cannot be read");
+            LOG.atError().addKeyValue("stream", segment).setCause(e).log("Scrubber cannot read the segment's rows");
             throw e;
         }
     }

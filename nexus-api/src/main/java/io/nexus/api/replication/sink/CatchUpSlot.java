@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The catch-up that a followed stream has under way, or is waiting to start; at most one. Writer thread only. */
+/**
+ * Runs the snapshot transfer of one read replica and installs its rows in a new store generation. A replica has at most
+ * one transfer, which is running or waiting for a permit. Writer thread only.
+ */
 final class CatchUpSlot {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpSlot.class);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(SnapshotReceiver.IDLE_TIMEOUT_SECONDS);
@@ -47,7 +50,10 @@ final class CatchUpSlot {
         this.events = events;
     }
 
-    /** Starts now, or in a later {@link #startIfWaiting} if enough others are under way. False: the peer is gone. */
+    /**
+     * Starts the transfer, or leaves it to {@link #startIfWaiting} if the node is at its limit of concurrent transfers.
+     * Returns false if the peer has left the cluster.
+     */
     boolean start(Effect.StartCatchUp start) {
         Channel channel = node.peers().bulk(start.peer());
         if (channel == null) {
@@ -63,7 +69,7 @@ final class CatchUpSlot {
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", start.peer())
-                .log("catch-up started");
+                .log("Snapshot transfer started");
         CatchUpRequest request = SnapshotReceiver.request(
                         node.clusterId().get(), node.peers().selfId(), stream)
                 .build();
@@ -77,13 +83,13 @@ final class CatchUpSlot {
         return true;
     }
 
-    /** The session that cannot be started any more; empty if all is well. */
+    /** Tries to start a waiting transfer. Returns its id if its peer has left the cluster, and otherwise nothing. */
     OptionalLong startIfWaiting() {
         Effect.StartCatchUp start = waiting;
         return start == null || start(start) ? OptionalLong.empty() : OptionalLong.of(start.session());
     }
 
-    /** The session whose peer has not said anything for too long. */
+    /** Returns the id of the running transfer if its peer has exceeded the idle timeout. */
     OptionalLong silent(long nowNanos) {
         Transfer current = fetch;
         return current != null && nowNanos - current.call().lastReceivedNanos() > IDLE_TIMEOUT_NANOS
@@ -97,12 +103,15 @@ final class CatchUpSlot {
         }
     }
 
-    /** Blocks on the flush. Null if the rows became the segment; else why they cannot. */
+    /**
+     * Makes the received rows the segment's contents, blocking on the flush. Returns null on success, or the reason why
+     * the store refused them. The caller must then abandon the transfer.
+     */
     @Nullable
     RuntimeException finish(Position position) {
         Transfer finishing = fetch;
         if (finishing == null) {
-            return new IllegalStateException("no catch-up is under way");
+            return new IllegalStateException("No snapshot transfer is in progress.");
         }
         try {
             finishing.install().finish(position);
@@ -116,7 +125,7 @@ final class CatchUpSlot {
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("seq", position.seq())
-                .log("catch-up finished");
+                .log("Snapshot transfer finished");
         return null;
     }
 

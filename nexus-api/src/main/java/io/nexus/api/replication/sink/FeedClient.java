@@ -26,8 +26,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this node's copies of the segments that it does not host: follows one upstream in each stream, applies what
- * comes on one writer thread. The store's write-ahead log makes these writes durable.
+ * Maintains this node's read replicas, which cover the segments that it has no voting replica of. It follows one
+ * upstream node per segment and applies all changes on one writer thread. The store's write-ahead log makes these
+ * writes durable.
  */
 public final class FeedClient implements ReplicaStates, AutoCloseable {
 
@@ -37,7 +38,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
 
     private final Ports ports;
     private final Map<Integer, FollowedStream> followed = new ConcurrentHashMap<>();
-    /** Streams that this node has had to do with: the others are new in the cluster. Writer thread only. */
+    /** The streams that this node has seen. Any other stream is new in the cluster. Writer thread only. */
     private final BitSet known = new BitSet();
 
     private final FollowContext context;
@@ -45,11 +46,11 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
     private @Nullable ExecutorService repairer;
 
     /**
-     * What the client works with.
+     * The dependencies of the client.
      *
-     * @param listener hears of every step applied and every install, on the writer thread
-     * @param genesis position of a stream before its first entry, the same on all nodes
-     * @param fatal hears that the store failed: the node must stop
+     * @param listener notified on the writer thread of every applied change set and every install
+     * @param genesis the position of a stream before its first entry, which is the same on all nodes
+     * @param fatal notified of a store failure, after which the node must stop
      */
     public record Ports(
             Peers peers,
@@ -78,7 +79,10 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
                 new FollowContext.FetchLimit(FETCHES_AT_ONCE));
     }
 
-    /** Starts the writer thread; follows nothing yet but lone segments, which it finds by itself whenever one is made. */
+    /**
+     * Starts the threads. The caller chooses which of the ring's segments to {@link #follow}. Single-replica segments
+     * are discovered and followed automatically.
+     */
     public synchronized void start() {
         for (int stream = 0; stream <= ports.cluster.plan().segmentCount(); stream++) {
             know(stream);
@@ -89,7 +93,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
                 writer.scheduleWithFixedDelay(guarded(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** From the first time on there is a gauge of how far the copy lags. */
+    /** Marks the stream as seen and registers its lag gauge. */
     private void know(int stream) {
         known.set(stream);
         ports.metrics.lag(stream, () -> lag(stream));
@@ -107,8 +111,8 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
     }
 
     /**
-     * Follows a segment from the position that the store has. Any thread; completes when the stream is the feed's to
-     * write. The segment's group must not run on this node then.
+     * Follows a segment from the store's position. The segment's Raft group must not be running on this node. Any
+     * thread; the future completes once the feed is the segment's writer.
      */
     public CompletableFuture<Void> follow(int segment) {
         return onWriter(() -> followNow(segment));
@@ -126,11 +130,14 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         }
     }
 
-    /** Stops following. Any thread; completes when the feed writes the segment no more: its group may start then. */
+    /**
+     * Stops following a segment. Any thread; the future completes once the feed no longer writes the segment, and only
+     * then may its Raft group start.
+     */
     public CompletableFuture<Void> unfollow(int segment) {
         return onWriter(() -> {
             if (!known.get(segment)) {
-                know(segment); // its group is about to start: nobody follows it before that
+                know(segment); // Its Raft group is about to start, so it must not be discovered as new.
             }
             FollowedStream stream = followed.remove(segment);
             if (stream != null) {
@@ -145,7 +152,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         return stream == null ? null : stream.state();
     }
 
-    /** A recount, or a member at an equal position, says that the copy is wrong: it is repaired. Any thread. */
+    /** Starts the repair of a read replica that a scrub or a digest comparison found corrupt. Any thread. */
     public void foundWrong(int segment) {
         write(() -> {
             FollowedStream stream = followed.get(segment);
@@ -155,7 +162,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         });
     }
 
-    /** False while the segment is followed and its copy is suspect, superseded or being replaced. Any thread. */
+    /** Returns false while the segment's read replica is suspect, superseded or being replaced. Any thread. */
     public boolean intact(int segment) {
         FollowState state = state(segment);
         return state == null || state.intact();
@@ -167,7 +174,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         return here == null ? 0 : Math.max(0, context.upstreams().bestKnown(segment, here.incarnation()) - here.seq());
     }
 
-    /** Writes nothing after it returned; does not flush. Idempotent. */
+    /** Stops following and waits for the threads to stop. Does not flush the store. Idempotent. */
     @Override
     public synchronized void close() {
         ScheduledExecutorService writing = writer;
@@ -180,8 +187,8 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
             followed.clear();
             context.tails().close();
         });
-        writing.shutdown(); // after what is queued
-        repairs.shutdownNow(); // they hold snapshots
+        writing.shutdown(); // Queued tasks still run.
+        repairs.shutdownNow(); // Repairs hold store snapshots.
         Threads.awaitTermination(repairs, CLOSE_SECONDS, "feed-repair");
         Threads.awaitTermination(writing, CLOSE_SECONDS, "feed-apply");
     }
@@ -207,14 +214,14 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         return ports.cluster.plan().clusterId();
     }
 
-    /** Hands over to the writer thread; what comes after close is dropped. */
+    /** Runs the task on the writer thread, or drops it after {@link #close}. */
     private void write(Runnable task) {
         ScheduledExecutorService writing = writer;
         if (writing != null) {
             try {
                 writing.execute(guarded(task));
             } catch (RejectedExecutionException e) {
-                return; // closed
+                return; // The client is closed.
             }
         }
     }
@@ -225,7 +232,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
             try {
                 repairs.execute(guarded(task));
             } catch (RejectedExecutionException e) {
-                return; // closed
+                return; // The client is closed.
             }
         }
     }
@@ -233,12 +240,12 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
     private CompletableFuture<Void> onWriter(Runnable task) {
         ScheduledExecutorService writing = writer;
         if (writing == null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("the feed was not started"));
+            return CompletableFuture.failedFuture(new IllegalStateException("The feed client has not been started."));
         }
         try {
             return CompletableFuture.runAsync(guarded(task), writing);
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedFuture(null); // closed: nothing is written any more
+            return CompletableFuture.completedFuture(null); // The client is closed and writes nothing.
         }
     }
 

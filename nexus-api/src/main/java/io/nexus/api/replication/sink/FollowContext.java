@@ -7,11 +7,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * What every followed stream needs of the node.
+ * The node-wide services that all followed streams share.
  *
- * @param writer the one thread that writes followed streams
- * @param repairs one thread that reads rows and waits for other nodes
- * @param fetches segments that may be fetched at the same time
+ * @param writer the single thread that writes the read replicas
+ * @param repairs the single thread for repairs, which blocks on the disk and on peers
+ * @param fetches the limit on concurrent snapshot transfers
  */
 record FollowContext(
         Peers peers,
@@ -24,7 +24,7 @@ record FollowContext(
         Executor repairs,
         FetchLimit fetches) {
 
-    /** Bounds the bulk transfers to this node. Writer thread only. */
+    /** Counts the permits for snapshot transfers to this node. Writer thread only. */
     static final class FetchLimit {
         private int free;
 

@@ -27,12 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One stream that this node follows: does what the {@link StreamReceiver} says, and tells it what happened. Writer
- * thread only, but for {@link #state}.
+ * Drives one read replica. It passes events to the {@link StreamReceiver} state machine and executes the effects that
+ * the receiver returns. Writer thread only, except for {@link #state}.
  */
 final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedStream.class);
-    /** Reasons to choose again for which the peer is not to blame. */
+    /** The reasons for choosing a new upstream that do not put the old one into backoff. */
     private static final Set<Effect.Why> BLAMELESS = EnumSet.of(Effect.Why.TOO_OLD, Effect.Why.DIGEST, Effect.Why.FULL);
 
     private final int stream;
@@ -53,7 +53,7 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
         this.genesis = genesis;
         this.node = node;
         if (store.position() == null) {
-            // A stream without a change sends no step: its copy must be able to say that it is level all the same.
+            // A segment without changes sends no change set, but its replica still needs a position to be caught up.
             store.commit(genesis, List.of());
         }
         this.receiver = new StreamReceiver(stored(), BranchesRow::in);
@@ -74,7 +74,10 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
             }
             handle(receiver.verdict(peer, FeedMapper.verdict(batch.getVerdict())));
         } else if (!takeWay(peer, batch.getViaList())) {
-            LOG.atInfo().addKeyValue("stream", stream).addKeyValue("peer", peer).log("upstream follows this node");
+            LOG.atInfo()
+                    .addKeyValue("stream", stream)
+                    .addKeyValue("peer", peer)
+                    .log("Leaving an upstream whose feed path has a cycle or is too long");
         } else if (batch.getStepsCount() == 0) {
             handle(receiver.accepted(peer));
         } else {
@@ -97,7 +100,7 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
         }
     }
 
-    /** The Tail call to the peer ended; a catch-up from it goes on, on its own call. */
+    /** Handles the end of the Tail call to a peer. A transfer from that peer has its own call and continues. */
     void lost(String peer) {
         if (!receiver.catchingUp()) {
             react(receiver.disconnected(peer));
@@ -152,7 +155,7 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
         boolean suspected = receiver.suspect();
         handle(receiver.repairFailed(session, failure, ownIntact));
         if (suspected && !receiver.suspect()) {
-            node.listener().onInstalled(stream); // trusted again: it may be served
+            node.listener().onInstalled(stream); // The replica is trusted again and may be served.
         }
         chooseIfNone();
     }
@@ -168,7 +171,7 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
         chooseIfNone();
     }
 
-    /** On return the stream may be written by somebody else. */
+    /** Stops following. After this method returns, another writer may take over the segment. */
     void close() {
         catchUp.abandon();
         repair.abandon();
@@ -211,7 +214,10 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
         });
     }
 
-    /** The way by which the upstream gets the stream, told with each batch; ours is one longer. */
+    /**
+     * Records the path on which the upstream receives the stream, which every batch carries. Returns false, and
+     * disconnects, if the path has a cycle or is too long.
+     */
     private boolean takeWay(String peer, List<String> toPeer) {
         if (!peer.equals(receiver.upstream())) {
             return true;
@@ -286,7 +292,7 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
         try {
             store.commitStep(step);
         } catch (DigestMismatch | InvariantBroken e) {
-            LOG.atError().addKeyValue("stream", stream).setCause(e).log("step refused by the store");
+            LOG.atError().addKeyValue("stream", stream).setCause(e).log("The store rejected a change set");
             handle(receiver.digestMismatch(stored()));
             return false;
         }

@@ -4,7 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Peers that failed a moment ago, each time for longer, up to half a minute. Writer thread only. */
+/**
+ * Avoids upstream peers that failed recently. The backoff doubles with each consecutive failure on the stream, from 1
+ * to 32 seconds. Writer thread only.
+ */
 final class PeerBackoff {
     private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int DOUBLINGS_MAX = 5;
@@ -22,7 +25,7 @@ final class PeerBackoff {
         return end == null || nowNanos - end >= 0;
     }
 
-    /** Something worked: the next failure is a first one again. */
+    /** Resets the backoff, so that the next failure gets the initial delay. */
     void succeeded() {
         failures = 0;
     }

@@ -12,14 +12,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Tail call to one peer, for all streams that are followed there. Answers are handed to the writer one by one; so
- * many are in flight as the writer can take. Used by the writer thread; only the callbacks come from gRPC.
+ * The client side of the Tail call to one peer, which carries the change sets of all streams followed there. Writer
+ * thread only.
  */
 final class PeerTail {
     private static final int IN_FLIGHT = 8;
-    /** So many are asked for together: each asking wakes the connection's thread. */
+    /** Batches are requested in groups, because each request wakes the connection's thread. */
     private static final int ASKED_AT_ONCE = IN_FLIGHT / 2;
-    /** The peer times what it hears; hearing of every batch would cost both as much as the batch. */
+    /**
+     * The minimum interval between acknowledgements. The peer uses them only to sample latency, and acknowledging every
+     * batch would cost both sides as much as the batch.
+     */
     private static final long ACKNOWLEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final String peer;
@@ -33,7 +36,7 @@ final class PeerTail {
     interface Events {
         void batch(PeerTail from, TailBatch batch);
 
-        /** The call is over; {@code cause} is null if the peer ended it in good order. */
+        /** The call has ended. {@code cause} is null if the peer completed it normally. */
         void ended(PeerTail tail, @Nullable Throwable cause);
     }
 
@@ -53,13 +56,13 @@ final class PeerTail {
         return peer;
     }
 
-    /** When the peer last sent anything, of {@link System#nanoTime}. */
+    /** Returns the {@link System#nanoTime} of the peer's last batch. */
     long heardNanos() {
         return call.lastReceivedNanos();
     }
 
     void open(Channel channel) {
-        // Batches are handed over where they arrive.
+        // The callbacks only hand over to the writer thread, so they can run on the transport's thread.
         FeedServiceGrpc.newStub(channel).withExecutor(Runnable::run).tail(call);
     }
 
@@ -71,7 +74,7 @@ final class PeerTail {
         send(request().addUnsubscribe(stream));
     }
 
-    /** At once, or not at all if the peer heard a moment ago. */
+    /** Sends an acknowledgement now, or skips it if one was sent recently or the transport is full. */
     void acknowledge(Cursor applied) {
         long now = System.nanoTime();
         if (now - acknowledgedNanos >= ACKNOWLEDGE_NANOS && call.isReady()) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Tail calls of this node: one to each peer that is followed in any stream. Writer thread only. */
+/** Keeps one Tail call open to each peer that is the upstream of any stream. Writer thread only. */
 final class PeerTails implements PeerTail.Events {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTails.class);
 
@@ -28,8 +28,10 @@ final class PeerTails implements PeerTail.Events {
     private final Map<String, Line> lines = new HashMap<>();
 
     /**
-     * @param batches hears what a peer sent
-     * @param lost hears that the call to a peer ended
+     * Creates the registry without any calls.
+     *
+     * @param batches receives each batch with the id of the peer that sent it
+     * @param lost notified when the call to a peer has ended
      */
     PeerTails(
             Peers peers,
@@ -46,7 +48,7 @@ final class PeerTails implements PeerTail.Events {
 
     private record Line(PeerTail tail, Set<Integer> streams) {}
 
-    /** False if the peer is not in the roster any more. */
+    /** Subscribes to a stream from the cursor on. Returns false if the peer has left the cluster. */
     boolean subscribe(String peer, Cursor from) {
         Line line = lines.get(peer);
         if (line == null) {
@@ -84,7 +86,7 @@ final class PeerTails implements PeerTail.Events {
         }
     }
 
-    /** When the peer last said anything; {@code otherwise} if there is no call to it. */
+    /** Returns the {@link System#nanoTime} of the peer's last batch, or {@code otherwise} if there is no call to it. */
     long heardNanos(String peer, long otherwise) {
         Line line = lines.get(peer);
         return line == null ? otherwise : line.tail.heardNanos();
@@ -114,7 +116,7 @@ final class PeerTails implements PeerTail.Events {
                 .addKeyValue("peer", tail.peer())
                 .addKeyValue("streams", line.streams)
                 .addKeyValue("cause", String.valueOf(cause))
-                .log("tail ended");
+                .log("Tail call ended");
         lost.accept(tail.peer());
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The repair that a followed stream has under way, at most one. Writer thread only. */
+/** Runs the repair of one read replica, which has at most one at a time. Writer thread only. */
 final class RepairSlot {
     private static final Logger LOG = LoggerFactory.getLogger(RepairSlot.class);
 
@@ -27,7 +27,7 @@ final class RepairSlot {
         this.events = events;
     }
 
-    /** False: the peer is gone. */
+    /** Starts a repair and abandons the previous one. Returns false if the peer has left the cluster. */
     boolean start(Effect.StartRepair start) {
         abandon();
         Channel channel = node.peers().bulk(start.peer());
@@ -44,7 +44,7 @@ final class RepairSlot {
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", start.peer())
-                .log("repair started");
+                .log("Repair started");
         node.repairs().execute(started);
         return true;
     }
@@ -55,7 +55,10 @@ final class RepairSlot {
         }
     }
 
-    /** Makes the changes, and has the rows read again; false if they do not fit, and nothing was changed. */
+    /**
+     * Applies the corrections and schedules a verification of the rows. Returns false, with nothing changed, if the
+     * store rejects them.
+     */
     boolean correct(Effect.Correct correct) {
         SegmentRepair current = repair;
         Recount found = current == null ? null : current.found();
@@ -65,7 +68,10 @@ final class RepairSlot {
         try {
             store.correct(found, correct.position(), correct.changes());
         } catch (DigestMismatch | IllegalArgumentException e) {
-            LOG.atWarn().addKeyValue("stream", stream).setCause(e).log("corrections refused by the store");
+            LOG.atWarn()
+                    .addKeyValue("stream", stream)
+                    .setCause(e)
+                    .log("The store rejected the corrections of a repair");
             return false;
         }
         node.metrics().repaired(correct.changes().size());
@@ -73,7 +79,7 @@ final class RepairSlot {
                 .addKeyValue("stream", stream)
                 .addKeyValue("rows", correct.changes().size())
                 .addKeyValue("seq", correct.position().seq())
-                .log("rows corrected");
+                .log("Repair corrected rows");
         node.repairs().execute(() -> current.verify(correct.position()));
         return true;
     }

@@ -16,39 +16,39 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one node's copy of a segment, of one moment and in key order; this node's own or another one's. For one
- * thread, which may block. Close it soon: it holds a snapshot there.
+ * Iterates in key order over a snapshot of one replica of a segment, on this node or on a peer. Belongs to one thread,
+ * which may block. Close it promptly, because it holds a store snapshot on that node.
  */
 public abstract class ReplicaRowCursor implements AutoCloseable {
     private ReplicaRowCursor() {}
 
-    /** The next row; null after the last one. */
+    /** Returns the next row, or null after the last one. */
     public abstract @Nullable RowChange next() throws IOException, InterruptedException;
 
-    /** Where the rows are; known after the last one. */
+    /** Returns the position of the snapshot. Call it after reading the last row. */
     public abstract Position position() throws IOException;
 
     @Override
     public abstract void close();
 
     /**
-     * Begins to read.
+     * Opens a cursor.
      *
-     * @param node id of the node, which may be this one
-     * @throws IOException if the node has no copy to give, or is not in the roster
+     * @param node the id of the node to read from, which may be this node
+     * @throws IOException if this node has no replica of the segment, or the other node has left the cluster
      */
     public static ReplicaRowCursor open(String node, int segment, String clusterId, Peers peers, NodeStore store)
             throws IOException {
         if (node.equals(peers.selfId())) {
             StoreSnapshot snapshot = store.segment(segment).snapshot();
             if (snapshot == null) {
-                throw new IOException("this node has no copy of segment " + segment);
+                throw new IOException("This node has no replica of segment " + segment + ".");
             }
             return new Own(snapshot);
         }
         Channel channel = peers.bulk(node);
         if (channel == null) {
-            throw new IOException(node + " left the roster");
+            throw new IOException("Node " + node + " has left the cluster.");
         }
         return new Remote(new SnapshotReceiver(
                 channel,
@@ -75,7 +75,7 @@ public abstract class ReplicaRowCursor implements AutoCloseable {
                         rows.addAll(FeedMapper.rows(chunk));
                     }
                 } catch (CorruptBytes e) {
-                    throw new IOException("what was sent cannot be read", e);
+                    throw new IOException("The snapshot data from the peer is corrupt.", e);
                 }
             }
             return rows.poll();
@@ -85,7 +85,7 @@ public abstract class ReplicaRowCursor implements AutoCloseable {
         public Position position() throws IOException {
             Position told = position;
             if (told == null) {
-                throw new IOException("not read to the end");
+                throw new IOException("The position is unknown until all rows have been read.");
             }
             return told;
         }
@@ -113,7 +113,7 @@ public abstract class ReplicaRowCursor implements AutoCloseable {
             if (rows.isEmpty() && !ended) {
                 snapshot.scan(new byte[0], from, (key, value) -> {
                     rows.add(new RowChange(key.clone(), value.clone()));
-                    from = Arrays.copyOf(key, key.length + 1); // the smallest key after this one
+                    from = Arrays.copyOf(key, key.length + 1); // The smallest key after this one.
                     return rows.size() < PAGE_ROWS;
                 });
                 ended = rows.size() < PAGE_ROWS;

@@ -27,13 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a whole segment to a member whose log does not lead to it any more, from the first node that has enough of it:
- * the owner, the other members, then any follower. Blocks its caller; one call for a segment at a time.
+ * Installs a snapshot on a voting replica that cannot catch up from the Raft log. It uses the first node whose replica
+ * is recent enough, trying the leader, then the other voting replicas, then the read replicas. Blocks the caller.
+ * Callers must not pull the same segment concurrently.
  */
 public final class SegmentPuller implements SegmentSource {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentPuller.class);
 
-    /** Steps that another copy may be behind: it is level soon once this one waits. */
+    /**
+     * The number of change sets by which a peer may lag and still count as a source. It catches up quickly once this
+     * replica stops advancing.
+     */
     private static final long LAG_MAX = 1_000;
 
     private final PeerProgress progress;
@@ -43,7 +47,11 @@ public final class SegmentPuller implements SegmentSource {
     private final FeedListener listener;
     private final FeedMetrics metrics;
 
-    /** @param listener hears of the install, on the caller's thread */
+    /**
+     * Creates the puller.
+     *
+     * @param listener notified of each install, on the caller's thread
+     */
     public SegmentPuller(
             Peers peers,
             RaftGroupView groups,
@@ -81,7 +89,7 @@ public final class SegmentPuller implements SegmentSource {
                 .setMinLogIndex(minLogIndex)
                 .setKnown(known)
                 .build();
-        IOException refused = new IOException("no node to pull segment " + segment + " from");
+        IOException refused = new IOException("No node could provide a snapshot of segment " + segment + ".");
         for (String peer : upstreams.sources(segment)) {
             try {
                 pullFrom(peer, request, store);
@@ -91,7 +99,7 @@ public final class SegmentPuller implements SegmentSource {
                         .addKeyValue("segment", segment)
                         .addKeyValue("peer", peer)
                         .setCause(e)
-                        .log("segment not pulled");
+                        .log("Could not pull the segment's snapshot from a peer");
                 refused.addSuppressed(e);
             }
         }
@@ -102,7 +110,7 @@ public final class SegmentPuller implements SegmentSource {
             throws IOException, InterruptedException {
         Channel channel = peers.bulk(peer);
         if (channel == null) {
-            throw new IOException(peer + " left the roster");
+            throw new IOException("Node " + peer + " has left the cluster.");
         }
         try (SnapshotReceiver chunks = new SnapshotReceiver(channel, request)) {
             CatchUpChunk first = chunks.next();
@@ -113,13 +121,13 @@ public final class SegmentPuller implements SegmentSource {
                 listener.onInstalled(request.getStream());
             }
         } catch (CorruptBytes | DigestMismatch | IllegalArgumentException e) {
-            throw new IOException("what " + peer + " sent is of no use", e);
+            throw new IOException("The snapshot from node " + peer + " is invalid.", e);
         }
     }
 
     /**
-     * Takes over how far the log is if the rows are there already; false if they are not. Nobody hears of it: a copy that is
-     * known to be wrong is not right by that.
+     * If the store already has the peer's rows, adopts the peer's log position and returns true. The listener is not
+     * notified, because that would mark a suspect replica as trusted.
      */
     private static boolean goOn(SegmentStore store, CatchUpRequest request, Position there) {
         boolean isKnown = FeedMapper.isKnown(request, there);
@@ -157,7 +165,8 @@ public final class SegmentPuller implements SegmentSource {
             if (rows != null && !rows.position().sameBranch(next)) {
                 listener.onLeaving(rows, branches);
                 if (Thread.interrupted()) {
-                    throw new InterruptedException("perhaps not all of it was kept");
+                    throw new InterruptedException(
+                            "Interrupted while saving the changes of the old branch; some may be unsaved.");
                 }
             }
         }

@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out in which rows this copy differs from a peer's: recounts its own, asks the peer for a recount of its own, and
- * follows the {@link RepairPlan}. Runs on the repair thread, where it blocks; what it finds goes to the writer thread.
+ * Finds the rows in which the local replica differs from a peer's. Both sides recompute their digest from disk, and
+ * then the {@link RepairPlan} narrows down the differing key ranges. Runs and blocks on the repair thread, and reports
+ * its results on the writer thread.
  */
 final class SegmentRepair implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentRepair.class);
@@ -50,13 +51,13 @@ final class SegmentRepair implements Runnable {
     private volatile @Nullable Recount found;
     private volatile boolean over;
 
-    /** Called on the writer thread, until the repair is abandoned. */
+    /** Called on the writer thread until the repair is abandoned. */
     interface Events {
         void repairOffered(long session, Position of);
 
         void repairFound(long session, Position of, boolean ownIntact, List<RowChange> changes);
 
-        /** The rows were read again after the changes. */
+        /** Reports the result of verifying the rows after the corrections. */
         void repairVerified(long session, Position of, boolean intact);
 
         void repairFailed(long session, RepairFailure failure, boolean ownIntact);
@@ -72,18 +73,18 @@ final class SegmentRepair implements Runnable {
         this.events = events;
     }
 
-    /** What the rows of this copy are; null before they were counted. */
+    /** Returns the recomputed digest and counts of the local replica, or null until they are computed. */
     @Nullable
     Recount found() {
         return found;
     }
 
-    /** The offer was taken: go on. */
+    /** Lets the repair continue after the writer thread has accepted the peer's snapshot position. */
     void proceed() {
         decision.complete(null);
     }
 
-    /** No event after it. */
+    /** Cancels the repair. No event is delivered afterwards. */
     void abandon() {
         over = true;
         decision.cancel(false);
@@ -97,7 +98,7 @@ final class SegmentRepair implements Runnable {
         }
         try (SegmentStore.StoreSnapshot snapshot = store.snapshot()) {
             if (snapshot == null) {
-                throw new IOException("there is nothing to repair");
+                throw new IOException("The segment has no local rows to repair.");
             }
             Recount own = snapshot.recount(new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND));
             found = own;
@@ -109,15 +110,15 @@ final class SegmentRepair implements Runnable {
                     .addKeyValue("stream", store.segment())
                     .addKeyValue("sourceWrong", wrong)
                     .setCause(e)
-                    .log("repair broke off");
+                    .log("Repair failed");
             failed(wrong ? RepairFailure.SOURCE_WRONG : RepairFailure.BROKEN);
         } catch (InterruptedException | ReadRateLimiter.Interrupted e) {
-            Thread.currentThread().interrupt(); // the node is closing
+            Thread.currentThread().interrupt(); // The node is stopping.
         } catch (IllegalStateException e) {
             if (!over) {
                 throw e;
             }
-            LOG.atDebug().addKeyValue("stream", store.segment()).log("repair abandoned while it waited");
+            LOG.atDebug().addKeyValue("stream", store.segment()).log("Repair was abandoned while it waited");
         } finally {
             call.cancel();
         }
@@ -133,7 +134,8 @@ final class SegmentRepair implements Runnable {
         if (!theirs.sameBranch(snapshot.position())) {
             node.listener().onLeaving(snapshot, branches());
             if (Thread.interrupted()) {
-                throw new InterruptedException("perhaps not all of it was kept");
+                throw new InterruptedException(
+                        "Interrupted while saving the changes of the old branch; some may be unsaved.");
             }
         }
         RangePrint before = new RangePrint(KeyRange.ALL, own.rows(), own.digest());
@@ -156,7 +158,7 @@ final class SegmentRepair implements Runnable {
         }
     }
 
-    /** The fork table of the peer's copy. */
+    /** Fetches the fork table of the peer's replica. */
     private Branches branches() throws IOException, InterruptedException {
         Next.Fetch row = new Next.Fetch(List.of(RowKeys.branches()));
         byte[] value = RepairMapper.rows(ask(RepairMapper.question(row))).get(0).value();
@@ -169,7 +171,7 @@ final class SegmentRepair implements Runnable {
         return reply;
     }
 
-    /** Reads the rows once more, after the changes were made. On the repair thread. */
+    /** Verifies the rows after the corrections were applied. Runs on the repair thread. */
     void verify(Position of) {
         try (SegmentStore.StoreSnapshot snapshot = store.snapshot()) {
             boolean intact = snapshot != null
@@ -177,7 +179,7 @@ final class SegmentRepair implements Runnable {
                             .intact();
             tell(() -> events.repairVerified(session, of, intact));
         } catch (ReadRateLimiter.Interrupted e) {
-            Thread.currentThread().interrupt(); // the node is closing
+            Thread.currentThread().interrupt(); // The node is stopping.
         }
     }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What happens to a followed stream that others want to know: log lines, counters, distrust. Writer thread only. */
+/** Reports the events of one followed stream to the log, the metrics and the feed listener. Writer thread only. */
 final class StreamReporter {
     private static final Logger LOG = LoggerFactory.getLogger(StreamReporter.class);
 
@@ -24,7 +24,7 @@ final class StreamReporter {
                 .addKeyValue("stream", stream)
                 .addKeyValue("upstream", upstream)
                 .addKeyValue("why", why)
-                .log("upstream left");
+                .log("Left the upstream");
     }
 
     void live(@Nullable String upstream, Position at) {
@@ -32,7 +32,7 @@ final class StreamReporter {
                 .addKeyValue("stream", stream)
                 .addKeyValue("upstream", upstream)
                 .addKeyValue("seq", at.seq())
-                .log("stream is live");
+                .log("Read replica is caught up");
     }
 
     void suspect(Position at, Effect.Why why) {
@@ -42,7 +42,7 @@ final class StreamReporter {
                 .addKeyValue("stream", stream)
                 .addKeyValue("position", at)
                 .addKeyValue("why", why)
-                .log("copy diverged, it will be repaired");
+                .log("Read replica diverged and will be repaired");
     }
 
     void superseded(Position at) {
@@ -50,16 +50,16 @@ final class StreamReporter {
         LOG.atWarn()
                 .addKeyValue("stream", stream)
                 .addKeyValue("position", at)
-                .log("the stream left this copy's branch, it will be reconciled");
+                .log("A recovery superseded this read replica's branch; it will be reconciled");
     }
 
-    /** Repairs failed too often. */
+    /** Reports that a superseded replica is replaced by a snapshot, because its repairs failed too often. */
     void givenUp(Position at) {
         LOG.atError()
                 .addKeyValue("stream", stream)
                 .addKeyValue("position", at)
-                .log(
-                        "the copy of a branch that the stream left is fetched anew: what only it held is lost if no repair began");
+                .log("Replacing a superseded read replica with a snapshot; changes that only it held are lost"
+                        + " unless a repair had begun");
     }
 
     void corruptStep(String peer, CorruptBytes cause) {
@@ -67,7 +67,7 @@ final class StreamReporter {
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", peer)
                 .setCause(cause)
-                .log("step is corrupt");
+                .log("Received a corrupt change set");
     }
 
     void catchUpFailed(@Nullable String peer, @Nullable Throwable cause) {
@@ -75,6 +75,6 @@ final class StreamReporter {
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", peer)
                 .addKeyValue("cause", String.valueOf(cause))
-                .log("catch-up failed");
+                .log("Snapshot transfer failed");
     }
 }

@@ -5,8 +5,8 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether an upstream still does its duty: it speaks, it is not behind the others itself, and what it has comes.
- * Writer thread only.
+ * Checks the health of the current upstream: it must keep sending, deliver what other nodes already have, and not lag
+ * behind them itself. Writer thread only.
  */
 final class UpstreamMonitor {
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -15,7 +15,9 @@ final class UpstreamMonitor {
     private static final long LAGGING_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int HEADS_MAX = 64;
 
-    /** The best heads known, youngest last, that the upstream has not said to have reached. */
+    /**
+     * The highest known seqs that the upstream has not reported reaching, with the time each was seen. Oldest first.
+     */
     private final Deque<Head> ahead = new ArrayDeque<>();
 
     private long chosenNanos;
@@ -29,25 +31,27 @@ final class UpstreamMonitor {
     enum Finding {
         FINE,
         SILENT,
-        /** Three seconds ago another node was where this one still is not. */
+        /** This node has not reached the seq that another node had three seconds ago. */
         OVERTAKEN,
-        /** For a second the upstream has been more than half a second behind the best node known. */
+        /** For a second, the upstream has been more than half a second behind the most advanced node. */
         LAGGING
     }
 
     void chosen(long nowNanos) {
         chosenNanos = nowNanos;
         targetNanos = nowNanos;
-        target = -1; // it may be of a branch that is over
+        target = -1; // The old target may belong to a superseded branch.
         ahead.clear();
         lagging = false;
     }
 
     /**
-     * @param heardNanos when the upstream last said anything
-     * @param seq where this node is
-     * @param upstreamSeq where the upstream said to be; -1: not known
-     * @param bestKnown where another node is known to be
+     * Evaluates the upstream.
+     *
+     * @param heardNanos the time of the upstream's last message
+     * @param seq the seq of the local replica
+     * @param upstreamSeq the seq that the upstream reported, or -1 if it is unknown
+     * @param bestKnown the highest seq that any peer reported
      */
     Finding look(long nowNanos, long heardNanos, long seq, long upstreamSeq, long bestKnown) {
         boolean newCall = heardNanos - chosenNanos < 0;

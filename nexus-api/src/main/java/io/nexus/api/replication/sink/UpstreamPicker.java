@@ -15,16 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whom one stream follows, and when it leaves whom it has: remembers who failed, who is full, and whom the full ones
- * named instead. Writer thread only.
+ * Decides which node one stream follows and when to switch. It remembers the peers that failed, the peers that are at
+ * their fan-out limit ("full"), and the alternatives that full peers suggested. Writer thread only.
  */
 final class UpstreamPicker {
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamPicker.class);
-    /** Without an upstream, a node that was full is asked again after so long; with one, it is not so urgent. */
+    /**
+     * The delay before a full peer is tried again while the stream has no upstream. With an upstream, the longer delay
+     * below applies.
+     */
     private static final long FULL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long FULL_CALM_NANOS = TimeUnit.SECONDS.toNanos(60);
-    /** More nodes between a member and this one than a tree of any cluster has. */
+    /** A path of this length is longer than in the fan-out tree of any cluster. */
     private static final int VIA_MAX = 8;
 
     private final int stream;
@@ -40,12 +43,12 @@ final class UpstreamPicker {
         this.node = node;
     }
 
-    /** Whom to follow now; empty if nobody fits. */
+    /** Returns the upstream to follow now, or nothing if no node is suitable. */
     Optional<Upstream> pick(StreamReceiver receiver, long now) {
         return choose(receiver, now, false);
     }
 
-    /** Like {@link #pick}, but a node that failed a moment ago is better than none. */
+    /** Like {@link #pick}, but falls back to a peer that is in backoff. */
     Optional<Upstream> pickAnother(StreamReceiver receiver, long now) {
         Optional<Upstream> other = choose(receiver, now, false);
         return other.isPresent() ? other : choose(receiver, now, true);
@@ -65,7 +68,7 @@ final class UpstreamPicker {
         return chosen;
     }
 
-    /** What is to be said of the upstream that is followed. */
+    /** Checks the health of the current upstream. */
     UpstreamMonitor.Finding look(String upstream, Position here, long now) {
         UpstreamMonitor.Finding finding = watch.look(
                 now,
@@ -78,12 +81,12 @@ final class UpstreamPicker {
                     .addKeyValue("stream", stream)
                     .addKeyValue("upstream", upstream)
                     .addKeyValue("finding", finding)
-                    .log("upstream does not do its duty");
+                    .log("Upstream is silent or lagging");
         }
         return finding;
     }
 
-    /** True if a relay is followed though a member could be. */
+    /** Returns true if the upstream is a read replica although a voting replica is available. */
     boolean betterThan(String upstream, StreamReceiver receiver, long now) {
         return node.upstreams()
                 .betterThan(
@@ -101,24 +104,24 @@ final class UpstreamPicker {
         avoided.succeeded();
     }
 
-    /** The peer takes no more followers of this stream; these are followers of it. */
+    /** Records that the peer is at its fan-out limit and suggested its own downstream nodes instead. */
     void full(String peer, List<String> instead, long now) {
         if (fullAt.values().stream().allMatch(at -> now - at > FULL_NANOS)) {
-            named.clear(); // what was named then may be gone
+            named.clear(); // The earlier suggestions may be out of date.
         }
         fullAt.put(peer, now);
         instead.stream().filter(id -> !id.equals(node.peers().selfId())).forEach(named::add);
     }
 
     /**
-     * True if what comes that way comes from this node itself, or from too far. Each node tells its followers the way by
-     * which it gets the stream, so whoever closes a ring hears its own name.
+     * Returns true if the path contains this node or is too long. Each node passes its path on to its downstream nodes,
+     * so a node that closes a cycle finds its own id.
      */
     boolean goesInCircles(List<String> via) {
         return via.contains(node.peers().selfId()) || via.size() >= VIA_MAX;
     }
 
-    /** Tells this node's followers by which way the stream comes. */
+    /** Publishes the path on which this node receives the stream, for its downstream nodes. */
     void comesBy(List<String> toUpstream, String upstream) {
         List<String> way = new ArrayList<>(toUpstream);
         way.add(upstream);

@@ -10,16 +10,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom to follow in a stream: the owner if it can be reached, else another member, else whoever is further ahead than
- * this node. Those that no longer have the steps it needs come last, because from them the whole segment must be
- * fetched. Pure.
+ * Ranks the possible upstreams of a stream: the leader, then another voting replica, then a read replica that is ahead
+ * of this node. Nodes that no longer have the needed change sets come last, because following them requires a snapshot
+ * transfer. Stateless.
  */
 final class UpstreamPolicy {
     private UpstreamPolicy() {}
 
     /**
-     * @param member has a seat in the segment's group
-     * @param incarnation and seq of its copy as last heard; seq -1: not heard
+     * A possible upstream, as of its last heartbeat.
+     *
+     * @param member the node is assigned a voting replica of the segment
+     * @param seq the seq of its replica, or -1 if it has not reported one
      */
     record Candidate(String nodeId, boolean owner, boolean member, boolean live, int incarnation, long seq) {
         boolean behind(Position here) {
@@ -30,7 +32,10 @@ final class UpstreamPolicy {
             return incarnation > here.incarnation() || (incarnation == here.incarnation() && seq > here.seq());
         }
 
-        /** A member knows best itself where it is: what was heard of it may be older than what it sent. */
+        /**
+         * Returns the reported head of a read replica, or null if it is unknown. It is also null for a voting replica,
+         * whose last report may be older than the change sets that it has sent.
+         */
         @Nullable
         Cursor head(Position here) {
             boolean known = !member && seq >= 0 && incarnation == here.incarnation();
@@ -39,11 +44,12 @@ final class UpstreamPolicy {
     }
 
     /**
-     * What is known of the nodes besides.
+     * Further knowledge about the candidates.
      *
-     * @param reachable nodes that are up, not given up a moment ago and not full
-     * @param tooOld nodes that no longer have the steps after this node's position
-     * @param named followers that a full node named, best first: they are level with it but for a moment
+     * @param reachable true for a node that is up, not in backoff and not at its fan-out limit
+     * @param tooOld true for a node that no longer has the change sets after this node's position
+     * @param named the read replicas that a full node suggested, best first. They are assumed to be nearly caught up
+     *     with it.
      */
     record Terms(Predicate<String> reachable, Predicate<String> tooOld, List<String> named) {
         private int rank(Candidate candidate) {
@@ -52,7 +58,11 @@ final class UpstreamPolicy {
         }
     }
 
-    /** @param replace this node's copy is to be replaced: a node at an equal position will do */
+    /**
+     * Returns the best candidate, if any is suitable.
+     *
+     * @param replace the local replica must be replaced, so a node at the same position is suitable too
+     */
     static Optional<Upstream> choose(List<Candidate> candidates, Terms terms, Position here, boolean replace) {
         return candidates.stream()
                 .filter(c -> terms.reachable.test(c.nodeId))
@@ -66,7 +76,10 @@ final class UpstreamPolicy {
                 .map(c -> new Upstream(c.nodeId, terms.named.contains(c.nodeId) ? null : c.head(here), c.member));
     }
 
-    /** Anybody but a member must be known to have more; a whole segment is not asked of one known to be behind. */
+    /**
+     * The leader is always useful. A read replica must be known to be ahead, or at the same position for a replacement.
+     * A replacement never comes from another node that is known to be behind.
+     */
     private static boolean useful(Candidate candidate, Position here, boolean replace) {
         if (candidate.owner) {
             return true;

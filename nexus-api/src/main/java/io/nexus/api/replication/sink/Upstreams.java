@@ -8,12 +8,15 @@ import io.nexus.crdt.Position;
 import io.nexus.crdt.Upstream;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Who could be followed in a stream, from what this node knows of the others. Thread-safe, never blocks. */
+/**
+ * Builds the upstream candidates of a stream from the topology, liveness and heartbeats. Thread-safe and non-blocking.
+ */
 final class Upstreams {
     private final Peers peers;
     private final RaftGroupView groups;
@@ -27,7 +30,7 @@ final class Upstreams {
         this.progress = progress;
     }
 
-    /** See {@link UpstreamPolicy#choose}. */
+    /** Applies {@link UpstreamPolicy#choose} to the peers that are not known to be down. */
     Optional<Upstream> choose(int stream, UpstreamPolicy.Terms terms, Position here, boolean replace) {
         UpstreamPolicy.Terms alive =
                 new UpstreamPolicy.Terms(up().and(terms.reachable()), terms.tooOld(), terms.named());
@@ -35,9 +38,9 @@ final class Upstreams {
     }
 
     /**
-     * True if a relay is followed though a member could be.
+     * Returns true if the upstream is a read replica although a voting replica is available.
      *
-     * @param tooOld said that it no longer has the steps: a relay that has them is as good as it gets
+     * @param tooOld true for a node that no longer has the needed change sets, and so is no better
      */
     boolean betterThan(int stream, String upstream, Predicate<String> allowed, Predicate<String> tooOld) {
         List<String> members = members(stream);
@@ -46,7 +49,7 @@ final class Upstreams {
                 && members.stream().anyMatch(m -> !m.equals(peers.selfId()) && better.test(m));
     }
 
-    /** The highest seq that a node which can be asked said to have of this incarnation; -1 if none did. */
+    /** Returns the highest seq of this incarnation that a peer which is not down has reported, or -1. */
     long bestKnown(int stream, int incarnation) {
         return progress.of(stream).stream()
                 .filter(p -> p.incarnation() == incarnation && up().test(p.nodeId()))
@@ -55,7 +58,7 @@ final class Upstreams {
                 .orElse(-1);
     }
 
-    /** Where the node said to be in this incarnation; -1 if it did not. */
+    /** Returns the seq of this incarnation that the node has reported, or -1. */
     long known(int stream, int incarnation, String nodeId) {
         return progress.of(stream).stream()
                 .filter(p -> p.incarnation() == incarnation && p.nodeId().equals(nodeId))
@@ -64,15 +67,14 @@ final class Upstreams {
                 .orElse(-1);
     }
 
-    /** The owner, then members, then everybody else; only nodes that are not known to be down. */
+    /** Returns the peers that are not known to be down: first the leader, then the voting replicas, then the rest. */
     List<String> sources(int stream) {
         @Nullable String owner = groups.leader(stream);
         List<String> members = members(stream);
         return candidates(stream).stream()
                 .map(UpstreamPolicy.Candidate::nodeId)
                 .filter(up())
-                .sorted(java.util.Comparator.comparing((String n) -> !n.equals(owner))
-                        .thenComparing(n -> !members.contains(n)))
+                .sorted(Comparator.comparing((String n) -> !n.equals(owner)).thenComparing(n -> !members.contains(n)))
                 .toList();
     }
 

@@ -1,4 +1,7 @@
-/** The receiving end of the feed: keeps the read replicas of this node caught up. */
+/**
+ * The receiving end of the feed: keeps the read replicas of this node caught up. One writer thread applies all changes,
+ * and one more thread runs repairs.
+ */
 @NullMarked
 package io.nexus.api.replication.sink;
 

@@ -14,7 +14,7 @@ import io.nexus.statemachine.storage.SegmentStore;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sends one segment in key order from one snapshot. Runs on a bulk thread. */
+/** Sends a peer the snapshot of one segment, in key order. Runs on a bulk thread. */
 final class CatchUpSender implements Runnable {
     private static final int CHUNK_BYTES = 64 << 10;
 
@@ -38,16 +38,20 @@ final class CatchUpSender implements Runnable {
     private void send() throws InterruptedException {
         try (SegmentStore.StoreSnapshot snapshot = hub.snapshot(request.getStream())) {
             if (snapshot == null) {
-                throw status(Status.NOT_FOUND, "no copy of stream " + request.getStream() + " to give");
+                throw status(
+                        Status.NOT_FOUND, "This node has no usable replica of segment " + request.getStream() + ".");
             }
             Position position = snapshot.position();
             if (position.incarnation() < request.getMinIncarnation()) {
-                throw status(Status.FAILED_PRECONDITION, "at incarnation " + position.incarnation());
+                throw status(
+                        Status.FAILED_PRECONDITION,
+                        "This node's replica is only at incarnation " + position.incarnation() + ".");
             }
             if (position.index() < request.getMinLogIndex()) {
                 throw status(
                         Status.FAILED_PRECONDITION,
-                        "at log index " + position.index() + ", asked for " + request.getMinLogIndex());
+                        "This node's replica is at log index " + position.index() + ", but the request needs "
+                                + request.getMinLogIndex() + ".");
             }
             if (!FeedMapper.isKnown(request, position)) {
                 snapshot.scan(new byte[0], this::row);
@@ -80,7 +84,7 @@ final class CatchUpSender implements Runnable {
         }
     }
 
-    /** Carries an interrupt through the store's scan. */
+    /** Carries an interrupt through the store's scan callback, which cannot throw checked exceptions. */
     private static final class Interrupted extends RuntimeException {
         private static final long serialVersionUID = 1;
         private final InterruptedException cause;

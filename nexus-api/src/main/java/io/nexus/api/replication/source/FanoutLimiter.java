@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which nodes follow which stream here, at most so many in each. Whoever comes beyond is sent to those that do, each
- * time to another one first, so that the followers of a stream form a tree. Serving thread only.
+ * Limits the number of nodes that follow each stream on this node. A node beyond the limit is redirected to the current
+ * followers, in rotating order, so that the read replicas of a stream form a tree. Serving thread only.
  */
 final class FanoutLimiter {
     private final int max;
-    /** Stream to node to its calls: a node that dials again may be here twice for a moment. */
+    /** The number of calls by stream and node. A node that reconnects may briefly have two. */
     private final Map<Integer, Map<String, Integer>> followers = new HashMap<>();
 
     private final Map<Integer, Integer> turns = new HashMap<>();
 
-    /** @param max nodes in one stream, at least 1 */
+    /** Creates a limiter for {@code max} nodes per stream, which must be at least 1. */
     FanoutLimiter(int max) {
         this.max = max;
     }
 
-    /** False: too many are here. */
+    /** Registers a follower. Returns false if the stream is at its limit. */
     boolean admit(int stream, String node) {
         Map<String, Integer> here = followers.computeIfAbsent(stream, s -> new LinkedHashMap<>());
         if (here.size() >= max && !here.containsKey(node)) {
@@ -40,7 +40,7 @@ final class FanoutLimiter {
         }
     }
 
-    /** Whom to follow instead. */
+    /** Returns the followers to redirect a node to. Each call starts the list with the next follower. */
     List<String> instead(int stream) {
         List<String> here =
                 new ArrayList<>(followers.getOrDefault(stream, Map.of()).keySet());

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves this node's copies to the others: the live tail of any stream it has, and whole segments. One thread for all
- * tails, at most {@value #BULK_THREADS} for segments; a call too many is refused and comes back.
+ * Serves the local replicas to peers: live change sets (Tail), snapshots (CatchUp) and repairs. One thread serves all
+ * Tail calls. At most {@value #BULK_THREADS} threads serve snapshots and repairs; a further call is rejected, and the
+ * peer retries.
  */
 public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeedEndpoint.class);
@@ -38,10 +39,13 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
     private static final int BULK_THREADS = 3;
     private static final long KEEP_ALIVE_TICK_MILLIS = 500;
     private static final long CLOSE_SECONDS = 5;
-    /** After a copy was sent, its receiver writes it to disk, and reads it again, before it asks for what follows. */
+    /**
+     * How long the change sets after a snapshot are retained once it has been sent. The receiver needs this time to
+     * write and verify the rows before it subscribes.
+     */
     private static final long KEPT_SECONDS = 60;
 
-    private static final String STOPPING = "the node is stopping";
+    private static final String STOPPING = "The node is stopping.";
 
     private final FeedHub hub;
     private final FanoutLimiter fanout;
@@ -52,8 +56,11 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
     private volatile boolean closed;
 
     /**
-     * @param clusterId whoever names another cluster is refused
-     * @param fanOut nodes that may follow one stream here, at least 1; the others are sent to these
+     * Creates the endpoint without starting it.
+     *
+     * @param clusterId requests with another cluster id are rejected
+     * @param fanOut the number of nodes that may follow one stream here, at least 1. Further nodes are redirected to
+     *     these.
      */
     public FeedEndpoint(FeedHub hub, Supplier<String> clusterId, int fanOut) {
         this.hub = hub;
@@ -61,7 +68,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         this.clusterId = clusterId;
     }
 
-    /** Before the server takes calls. */
+    /** Starts the threads. Call it before the server accepts calls. */
     public synchronized void start() {
         ScheduledThreadPoolExecutor tails = Threads.named("feed-serve").scheduler();
         tails.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -74,7 +81,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         bulk = Threads.named("feed-bulk").onDemandPool(BULK_THREADS);
     }
 
-    /** Sends its followers away, so that they need not find out by silence; before the store is closed. Idempotent. */
+    /** Ends all calls, so that peers need not wait for a timeout. Call it before closing the store. Idempotent. */
     @Override
     public synchronized void close() {
         closed = true;
@@ -85,7 +92,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         }
         tails.execute(() -> sessions.forEach(session -> session.fail(status(Status.UNAVAILABLE, STOPPING))));
         tails.shutdown();
-        senders.shutdownNow(); // they hold snapshots of a store that is about to be closed
+        senders.shutdownNow(); // Senders hold snapshots of a store that is about to be closed.
         Threads.awaitTermination(tails, CLOSE_SECONDS, "feed-serve");
         Threads.awaitTermination(senders, CLOSE_SECONDS, "feed-bulk");
     }
@@ -102,7 +109,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
             out.onError(
                     closed
                             ? status(Status.UNAVAILABLE, STOPPING)
-                            : status(Status.RESOURCE_EXHAUSTED, "too many followers"));
+                            : status(Status.RESOURCE_EXHAUSTED, "This node has too many feed followers."));
             return new Refused();
         }
         sessions.add(session);
@@ -120,7 +127,9 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         try {
             sendCopy(request.getStream(), new CatchUpSender(hub, request, new FlowControlledStream<>(out)));
         } catch (RejectedExecutionException e) {
-            out.onError(status(Status.RESOURCE_EXHAUSTED, "busy with other catch-ups: ask another node, or later"));
+            out.onError(status(
+                    Status.RESOURCE_EXHAUSTED,
+                    "This node is busy with other transfers. Retry later, or use another node."));
         }
     }
 
@@ -129,7 +138,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         return new FirstQuestion((ServerCallStreamObserver<RepairReply>) responses);
     }
 
-    /** The first question names the stream; the rest goes to the sender. */
+    /** Handles the requests of a Repair call. The first names the stream, and the rest go to the sender. */
     private final class FirstQuestion implements StreamObserver<RepairRequest> {
         private final ServerCallStreamObserver<RepairReply> out;
         private @Nullable RepairSender sender;
@@ -151,8 +160,9 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
                     sendCopy(question.getStream(), starting);
                     sender = starting;
                 } catch (RejectedExecutionException e) {
-                    out.onError(
-                            status(Status.RESOURCE_EXHAUSTED, "busy with other transfers: ask another node, or later"));
+                    out.onError(status(
+                            Status.RESOURCE_EXHAUSTED,
+                            "This node is busy with other transfers. Retry later, or use another node."));
                 }
             }
         }
@@ -174,6 +184,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         }
     }
 
+    /** Runs the sender on a bulk thread, and retains the change sets that its receiver will need afterwards. */
     private void sendCopy(int stream, Runnable sender) {
         ScheduledExecutorService executor = started(serving);
         started(bulk).execute(() -> {
@@ -190,13 +201,13 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         try {
             session.keepAlive();
         } catch (RuntimeException e) {
-            LOG.atWarn().setCause(e).log("follower dropped");
+            LOG.atWarn().setCause(e).log("Dropped a feed follower after an unexpected failure");
             sessions.remove(session);
             session.close();
         }
     }
 
-    /** The sessions belong to the serving thread; after close there is nothing left to do for them. */
+    /** Runs a task on the serving thread, which owns the Tail senders. After {@link #close} the task is dropped. */
     private void onServing(ScheduledExecutorService executor, Runnable task) {
         onServing(executor, 0, task);
     }
@@ -205,7 +216,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         try {
             ScheduledFuture<?> unused = executor.schedule(task, delaySeconds, TimeUnit.SECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.atDebug().log("a follower came or went while the node was stopping");
+            LOG.atDebug().log("Dropped a feed task because the node is stopping");
         }
     }
 
@@ -216,16 +227,16 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
 
     private static <T> T started(@Nullable T executor) {
         if (executor == null) {
-            throw status(Status.UNAVAILABLE, "the node is starting");
+            throw status(Status.UNAVAILABLE, "The node is starting.");
         }
         return executor;
     }
 
     private static StatusRuntimeException otherCluster() {
-        return status(Status.FAILED_PRECONDITION, "this node belongs to another cluster");
+        return status(Status.FAILED_PRECONDITION, "This node belongs to another cluster.");
     }
 
-    /** What a follower says, handed to the serving thread one by one. */
+    /** Passes the requests of a Tail call to the serving thread, one at a time. */
     private final class Requests implements StreamObserver<TailRequest> {
         private final TailSender session;
         private final ServerCallStreamObserver<TailBatch> out;
@@ -267,7 +278,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         }
     }
 
-    /** The other half of a call that was refused. */
+    /** Ignores the requests of a rejected call. */
     private static final class Refused implements StreamObserver<TailRequest> {
         @Override
         public void onNext(TailRequest request) {}

@@ -23,17 +23,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The streams of this node, hosted and followed alike, as others may read them: fed by every step that was committed
- * here, read by cursor. Thread-safe; nothing blocks but the catch-up's snapshot.
+ * Makes the local replicas, both voting and read replicas, readable for peers. It receives every change set committed
+ * on this node and keeps the recent ones for cursors to read. Thread-safe. Only taking a snapshot may block.
  */
 public final class FeedHub implements FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(FeedHub.class);
     /**
-     * For the recent steps of the ring's segments and the meta group together; each lone one may have as much as they. Encoded:
-     * in the heap, as rows, they take about twice that.
+     * The encoded size of the recent change sets, shared equally by the ring's segments and the meta group. Each
+     * single-replica segment gets one more share. Decoded rows would take about twice as much heap.
      */
     private static final long WINDOW_BYTES = 16L << 20;
-    /** More for streams that are being copied, all together: what is written meanwhile would else be gone afterwards. */
+    /**
+     * Extra space shared by all streams with a snapshot transfer in progress. Without it, the change sets written
+     * during a transfer could be evicted before the receiver asks for them.
+     */
     private static final long SPARE_BYTES = 48L << 20;
 
     private final NodeStore store;
@@ -41,7 +44,11 @@ public final class FeedHub implements FeedListener {
     private final List<FeedPublisher> outlets = new ArrayList<>();
     private volatile CorruptionListener wrongCopies = segment -> {};
 
-    /** @param streams number of the ring's segments and the meta group; lone segments may come later */
+    /**
+     * Creates the hub.
+     *
+     * @param streams the number of the ring's segments plus the meta group. Single-replica segments may be added later.
+     */
     public FeedHub(int streams, NodeStore store, FeedMetrics metrics) {
         this.store = store;
         this.metrics = metrics;
@@ -51,33 +58,36 @@ public final class FeedHub implements FeedListener {
         }
     }
 
-    /** Registers the gauge of what the store holds. */
+    /** Registers the gauge for the number of stored allocations. */
     public void start() {
         metrics.entries(this::allocations);
     }
 
-    /** From then on somebody hears of copies that turn out to be wrong. */
+    /** Sets the listener for corrupt replicas. */
     public void onWrong(CorruptionListener listener) {
         wrongCopies = listener;
     }
 
-    /** A recount did not give what the position says. */
+    /** Logs and reports a replica whose recomputed digest or counts do not match its position. */
     public void foundWrong(Recount found) {
         LOG.atError()
                 .addKeyValue("stream", found.position().stream())
                 .addKeyValue("position", found.position())
                 .addKeyValue("digest", found.digest().hex())
                 .addKeyValue("live", found.live())
-                .log("the rows of this copy are not what its position says");
+                .log("The rows of this replica do not match its position");
         foundWrong(found.position().stream());
     }
 
-    /** The copy is not what it should be: it is not served, and whoever mends it hears of it. */
+    /** Reports a corrupt replica to the listener, which stops serving it and starts the repair. */
     public void foundWrong(int segment) {
         wrongCopies.foundWrong(segment);
     }
 
-    /** The digest of this node's copy when it was there; null if it was not, or too long ago. */
+    /**
+     * Returns the digest that the local replica had at this position, or null if it never was there or no longer
+     * remembers.
+     */
     public @Nullable Digest digestAt(int stream, int incarnation, long seq) {
         Digest now = FeedPublisher.digestOf(store.segment(stream).position(), incarnation, seq);
         return now != null ? now : outlets.get(stream).digestAt(incarnation, seq);
@@ -106,7 +116,7 @@ public final class FeedHub implements FeedListener {
         outlets.get(segment).distrust();
     }
 
-    /** False for a copy that is known to be wrong, until its rows were replaced. */
+    /** Returns false for a replica that is known to be corrupt, until its rows are replaced. */
     public boolean trusts(int segment) {
         return !outlets.get(segment).suspect();
     }
@@ -116,12 +126,12 @@ public final class FeedHub implements FeedListener {
         outlets.get(segment).via = List.copyOf(via);
     }
 
-    /** The nodes through which this node gets the stream's steps; empty where its own log makes them. */
+    /** Returns the nodes through which this node receives the stream. The list is empty for a voting replica. */
     public List<String> via(int stream) {
         return outlets.get(stream).via;
     }
 
-    /** What follows the cursor; NOT_HERE for an unknown stream and for a copy that this node does not trust. */
+    /** Returns the change sets after the cursor. The verdict is NOT_HERE for an unknown stream or a suspect replica. */
     public FeedRing.Window read(Cursor after, int bytesLimit) {
         if (!has(after.stream())) {
             return new FeedRing.Window(Verdict.NOT_HERE, List.of(), after);
@@ -140,7 +150,7 @@ public final class FeedHub implements FeedListener {
         return outlet.ring.read(after, bytesLimit);
     }
 
-    /** Rows to copy, closed by the caller; null if this node has none that it would vouch for. */
+    /** Returns a snapshot that the caller must close, or null if the replica is missing or suspect. */
     SegmentStore.@Nullable StoreSnapshot snapshot(int stream) {
         if (!has(stream) || outlets.get(stream).suspect()) {
             return null;
@@ -148,7 +158,7 @@ public final class FeedHub implements FeedListener {
         return store.segment(stream).snapshot();
     }
 
-    /** What follows the rows that are here now stays readable until the answer is run. */
+    /** Retains the change sets after the current position until the returned action is run. */
     public Runnable keepWhatFollows(int stream) {
         Position here = has(stream) ? store.segment(stream).position() : null;
         if (here == null) {
@@ -171,12 +181,12 @@ public final class FeedHub implements FeedListener {
         }
     }
 
-    /** A follower too many was sent to another node. */
+    /** Counts a follower that was redirected because of the fan-out limit. */
     void redirected() {
         metrics.redirected();
     }
 
-    /** A follower has just applied this step. */
+    /** Records the replication latency of a change set that a follower has just applied. */
     void acknowledged(int stream, long seq, long nowNanos) {
         if (has(stream) && seq >= 0) {
             outlets.get(stream).committedNanos(seq).ifPresent(committed -> metrics.acknowledged(nowNanos - committed));

@@ -14,11 +14,11 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream as this node offers it: the recent steps, when each was committed, and whom to wake when there is a new
- * one. One writer, any readers.
+ * The sending state of one stream: its recent change sets, their commit times and positions, and the callbacks to run
+ * after a new one. One thread writes, and any thread may read.
  */
 final class FeedPublisher {
-    /** So many steps are remembered with their time. */
+    /** The number of change sets whose commit time and position are kept. */
     private static final int TIMES = 1024;
 
     final FeedRing ring;
@@ -47,7 +47,7 @@ final class FeedPublisher {
     void reset(Cursor head) {
         suspect = false;
         synchronized (committedSeq) {
-            Arrays.fill(committed, null); // of rows that were replaced
+            Arrays.fill(committed, null); // These positions describe the replaced rows.
         }
         ring.reset(head);
         wakeAll();
@@ -61,7 +61,7 @@ final class FeedPublisher {
         return suspect;
     }
 
-    /** When the step was committed on this node; empty if it was too long ago, or not here. */
+    /** Returns the time at which the change set was committed on this node, if it is among the recent ones. */
     OptionalLong committedNanos(long seq) {
         synchronized (committedSeq) {
             int slot = (int) (seq % TIMES);
@@ -69,7 +69,7 @@ final class FeedPublisher {
         }
     }
 
-    /** Of a recent step; null if it is none. */
+    /** Returns the digest after a recent change set, or null if it is not among the recent ones. */
     @Nullable
     Digest digestAt(int incarnation, long seq) {
         synchronized (committedSeq) {
@@ -86,7 +86,7 @@ final class FeedPublisher {
         return position.digest();
     }
 
-    /** @param wake must not block: it is called on the writer's thread */
+    /** Registers a callback for new change sets. It runs on the writer's thread and must not block. */
     void addWake(Runnable wake) {
         wakes.add(wake);
     }

@@ -1,5 +1,7 @@
 package io.nexus.api.replication.source;
 
+import static io.nexus.api.peer.FlowControlledStream.status;
+
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -22,22 +24,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The side of a repair that others compare with: answers from one snapshot, which it reads whole first, because a copy
- * that is wrong itself must not be spread. Questions come on gRPC's threads; answers are given on a bulk thread, which
- * waits {@value #QUESTION_SECONDS} s for the next question.
+ * The source side of a repair. It replies from one snapshot, which it verifies completely first so that corruption
+ * cannot spread. Requests arrive on gRPC's threads. A bulk thread replies, and waits up to {@value #QUESTION_SECONDS} s
+ * for each request.
  */
 final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(RepairSender.class);
-    private static final long QUESTION_SECONDS = 150; // the other side reads all its rows between two questions
+    private static final long QUESTION_SECONDS = 150; // The peer may read all its rows between two requests.
     private static final RepairRequest END = RepairRequest.getDefaultInstance();
 
     private final int stream;
     private final FeedHub hub;
     private final ServerCallStreamObserver<RepairReply> out;
-    /** The other side asks one question at a time. */
+    /** The peer sends one request at a time. */
     private final BlockingQueue<RepairRequest> questions = new ArrayBlockingQueue<>(2);
 
-    /** @param stream that the first question named */
+    /** Creates the sender for the stream that the first request named. */
     RepairSender(int stream, FeedHub hub, ServerCallStreamObserver<RepairReply> out) {
         this.stream = stream;
         this.hub = hub;
@@ -66,18 +68,18 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
     public void run() {
         try (StoreSnapshot snapshot = hub.snapshot(stream)) {
             if (snapshot == null) {
-                throw status(Status.NOT_FOUND, "no copy of stream " + stream + " to compare with");
+                throw status(Status.NOT_FOUND, "This node has no usable replica of segment " + stream + ".");
             }
             serve(snapshot);
             out.onCompleted();
         } catch (StatusRuntimeException e) {
             fail(e);
         } catch (InterruptedException | ReadRateLimiter.Interrupted e) {
-            Thread.currentThread().interrupt(); // only the closing endpoint interrupts
-            fail(status(Status.UNAVAILABLE, "the node is stopping"));
+            Thread.currentThread().interrupt(); // Only the closing endpoint interrupts.
+            fail(status(Status.UNAVAILABLE, "The node is stopping."));
         } catch (RuntimeException e) {
-            LOG.atError().addKeyValue("stream", stream).setCause(e).log("repair could not be served");
-            fail(status(Status.INTERNAL, "the rows could not be read"));
+            LOG.atError().addKeyValue("stream", stream).setCause(e).log("Could not serve a repair");
+            fail(status(Status.INTERNAL, "This node could not read the segment's rows."));
         }
     }
 
@@ -86,7 +88,7 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
         Recount own = snapshot.recount(pace);
         if (!own.intact()) {
             hub.foundWrong(own);
-            throw status(Status.DATA_LOSS, "this copy of stream " + stream + " is damaged itself");
+            throw status(Status.DATA_LOSS, "This node's replica of segment " + stream + " is corrupt too.");
         }
         RepairSource source = new RepairSource(new SnapshotRows(snapshot, pace));
         out.onNext(RepairMapper.offer(own.position(), new RangePrint(KeyRange.ALL, own.rows(), own.digest())));
@@ -103,9 +105,5 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
         if (!out.isCancelled()) {
             out.onError(why);
         }
-    }
-
-    private static StatusRuntimeException status(Status status, String why) {
-        return status.withDescription(why).asRuntimeException();
     }
 }

@@ -18,23 +18,21 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One follower at the other end of a Tail call: a cursor for each stream it asked for, and nothing queued. Sends while
- * the transport takes it, what there is, at most 64 KB at a time; at once after a pause of two milliseconds, else when
- * they are over. A cursor that is ahead of the store is waited for a moment: the follower comes from a node that got
- * the last steps a little earlier. All but {@link #wake} runs on the endpoint's serving thread.
+ * The server side of one Tail call. It keeps a cursor for each subscribed stream and sends the change sets after it, in
+ * batches of about 64 KiB at most.
+ *
+ * <p>A cursor that is ahead of the local replica is refused only after a second, because the follower may come from a
+ * node that received the latest change sets slightly earlier. All methods except {@link #wake} run on the serving
+ * thread.
  */
 final class TailSender extends LiveStreamSender<TailBatch> {
     private static final int BATCH_BYTES = 64 << 10;
-
     private static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final FeedHub hub;
     private final FanoutLimiter fanout;
-
     private final Map<Integer, Subscription> subscriptions = new TreeMap<>();
-
     private final Runnable wake = this::wake;
-
     private String follower = "";
 
     TailSender(
@@ -102,7 +100,7 @@ final class TailSender extends LiveStreamSender<TailBatch> {
         }
     }
 
-    /** True if there may be more. */
+    /** Sends one batch or verdict. Returns true if there may be more. */
     private boolean send(Subscription subscription) {
         FeedRing.Window window = hub.read(subscription.cursor, BATCH_BYTES);
         int stream = subscription.cursor.stream();
@@ -127,9 +125,11 @@ final class TailSender extends LiveStreamSender<TailBatch> {
         return true;
     }
 
-    /** So that the follower can tell a quiet stream from a dead connection. */
+    /**
+     * Sends an empty batch if the call is idle, so that the follower can tell a quiet stream from a dead connection.
+     */
     void keepAlive() {
-        flush(); // what waits for the store to reach its cursor does not wait for ever
+        flush(); // Also refuses cursors that have been ahead of the replica for too long.
         if (isKeepAliveDue() && !subscriptions.isEmpty()) {
             Subscription any = subscriptions.values().iterator().next();
             if (any.answered) {

@@ -16,21 +16,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers that wait until this node's copy has reached a write, and so has whoever hears of steps before this one does: what
- * is kept in memory is as far then as the rows. Hears of the steps on the writers' threads, where it completes futures: what
- * follows must be attached with an executor.
+ * Lets a read wait until the local replica has reached a consistency token.
+ *
+ * <p>A wait ends only after this listener has been notified of the change set. The listeners before it have then been
+ * notified too, so in-memory caches are as current as the rows. Futures complete on the segments' writer threads, so
+ * dependent stages need an executor.
  */
 public final class PositionWaiters implements FeedListener {
     private static final int WAITING_MAX = 4_096;
 
     private final NodeStore store;
-    /** How far the copies were at the last step or install that was heard of, or as this node found them. */
+    /** The position of each replica at its last notification, or at startup. */
     private final Map<Integer, Position> heard = new ConcurrentHashMap<>();
 
     private final WaiterRegistry<Integer, Token, Coverage> waiters =
             new WaiterRegistry<>(WAITING_MAX, Coverage.NOT_YET);
 
-    /** @param segmentsMax the highest number that a segment can have; nothing may be written to the store yet */
+    /**
+     * Reads the initial positions. Nothing may be writing to the store yet.
+     *
+     * @param segmentsMax the highest possible segment number
+     */
     public PositionWaiters(NodeStore store, int segmentsMax) {
         this.store = store;
         for (int segment = 0; segment <= segmentsMax; segment++) {
@@ -39,8 +45,8 @@ public final class PositionWaiters implements FeedListener {
     }
 
     /**
-     * Completes once the copy covers the token, or was found to be on a branch without it; with NOT_YET when the time is
-     * over or too many wait.
+     * Returns a future that completes once the replica covers the token, or turns out to be on a branch without it. The
+     * result is NOT_YET after the timeout, or if too many callers are waiting.
      */
     public CompletableFuture<Coverage> await(Token token, long nanos) {
         Coverage now = reached(token);
@@ -49,7 +55,7 @@ public final class PositionWaiters implements FeedListener {
         }
         CompletableFuture<Coverage> reached = waiters.register(token.stream(), token, nanos);
         if (!reached.isDone()) {
-            release(token.stream()); // it may have come in between
+            release(token.stream()); // The change set may have arrived before the registration.
         }
         return reached;
     }
@@ -58,7 +64,7 @@ public final class PositionWaiters implements FeedListener {
         SegmentStore copy = store.segment(token.stream());
         Coverage stored = coverage(copy, copy.position(), token);
         Position last = heard.get(token.stream());
-        boolean isTold = stored == Coverage.SATISFIED && token.seq() > 0; // nobody hears of a copy that is empty yet
+        boolean isTold = stored == Coverage.SATISFIED && token.seq() > 0; // An empty replica causes no notification.
         return isTold ? coverage(copy, last, token) : stored;
     }
 
@@ -88,7 +94,10 @@ public final class PositionWaiters implements FeedListener {
         });
     }
 
-    /** The fork table is read only for a token of an older incarnation: a read from memory, and a rare one. */
+    /**
+     * Returns whether the position covers the token. The fork table is read only in the rare case of a token from an
+     * older incarnation, and that read is served from memory.
+     */
     public static Coverage coverage(SegmentStore copy, @Nullable Position position, Token token) {
         if (position == null) {
             return Coverage.NOT_YET;

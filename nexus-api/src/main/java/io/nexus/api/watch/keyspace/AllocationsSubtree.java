@@ -1,5 +1,7 @@
 package io.nexus.api.watch.keyspace;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.nexus.api.error.Problem;
@@ -28,14 +30,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /nexus/allocations/}, by pool, subscriber and address: three ways to the same rows. */
+/** The subtree {@code /nexus/allocations/}, which shows the same allocations by pool, by subscriber and by address. */
 public final class AllocationsSubtree implements Subtree {
     private static final String BY_POOL = "by-pool";
     private static final String BY_SUBSCRIBER = "by-subscriber";
     private static final String BY_IP = "by-ip";
     private static final String BY_SPACE = "by-space";
-    private static final Set<Integer> META = Set.of(0);
-    private static final long LAST_HASH = -1; // the hashes have no sign
+    private static final Set<Integer> META = Set.of(META_SEGMENT);
+    private static final long LAST_HASH = -1; // The hashes are unsigned.
     private static final Comparator<PoolEntry> BY_PLACE = Comparator.comparing(
                     (PoolEntry pool) -> pool.spec().addresses().first())
             .thenComparingInt(PoolEntry::instance);
@@ -46,7 +48,11 @@ public final class AllocationsSubtree implements Subtree {
     private final PoolRows rows;
     private final Set<Integer> everySegment;
 
-    /** @param segments number of segments, without the meta group */
+    /**
+     * Creates the subtree.
+     *
+     * @param segments the number of segments, excluding the meta group
+     */
     public AllocationsSubtree(NodeStore store, PoolDirectory pools, Values values, int segments) {
         this.store = store;
         this.pools = pools;
@@ -60,7 +66,7 @@ public final class AllocationsSubtree implements Subtree {
         return "allocations";
     }
 
-    /* --------------- one --------------- */
+    /* --------------- get --------------- */
 
     @Override
     public Value get(List<String> path) {
@@ -93,7 +99,10 @@ public final class AllocationsSubtree implements Subtree {
         return pool == null ? new Value(null, META) : at(pool, address);
     }
 
-    /** This node may know of a new pool, and not yet of the end of an old one in another segment that still has the address. */
+    /**
+     * Finds the allocation of an address in a space. It tries the newest pool first and then the other segments,
+     * because this node may know a new pool before it sees the deletion of an old one that still has the address.
+     */
     private Value ofSpace(String space, String ip) {
         Prefix address = address(ip);
         PoolEntry newest = pools.containing(space, address);
@@ -133,7 +142,7 @@ public final class AllocationsSubtree implements Subtree {
                 .toList();
     }
 
-    /** Of all who have the hash. */
+    /** Returns the allocations of all subscribers whose id has this hash. */
     private List<AllocationView> ofHash(long hash) {
         List<AllocationView> found = new ArrayList<>();
         store.holdings(hash, (segment, key, stored) -> {
@@ -146,7 +155,7 @@ public final class AllocationsSubtree implements Subtree {
         return found;
     }
 
-    /* --------------- many --------------- */
+    /* --------------- list --------------- */
 
     @Override
     public Page list(List<String> path, String after, int max) {
@@ -192,7 +201,7 @@ public final class AllocationsSubtree implements Subtree {
         return new SpacePager(rows, values).page(ofSpace, after, max);
     }
 
-    /** In the order of their hashes, as the store finds them. */
+    /** Lists the subscribers in the order of their hashes, which is the store's order. */
     private Page subscribers(String after, int max) {
         List<Long> hashes = store.subscriberHashes(after.isEmpty() ? 0 : hash(after), max);
         List<Child> children = hashes.stream()
@@ -210,12 +219,12 @@ public final class AllocationsSubtree implements Subtree {
         try {
             return Long.parseUnsignedLong(token, 16);
         } catch (NumberFormatException e) {
-            throw Problem.field("page_token", "is not the token of a page of this list")
+            throw Problem.field("page_token", "The value is not a page token of this list.")
                     .exception();
         }
     }
 
-    /** What one subscriber holds is little: no pages. */
+    /** Lists below one subscriber. A subscriber has few allocations, so the result is a single page. */
     private Page subscriber(List<String> path) {
         List<AllocationView> held = ofSubscriber(path.get(1));
         if (path.size() == 2) {

@@ -19,16 +19,18 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Bookmarks in a few characters. A vector has an entry for each incarnation that ever wrote; here only the last one of each
- * node is named, by a hash. The older ones write no more, so whoever reads this takes them as they are in its own vector,
- * and a digest of the whole tells whether that was right. Stateless.
+ * Encodes a {@link Bookmark} compactly for resume tokens. Stateless.
+ *
+ * <p>A version vector has an entry for every incarnation that ever wrote. The text lists only the latest incarnation of
+ * each node and those that the reader has seen in part, each identified by a hash. The other incarnations no longer
+ * write, so the decoder takes their entries from its own vector. A digest of the whole vector verifies the result.
  */
 final class BookmarkText {
     private static final int ENTRY_BYTES = 6;
 
     private BookmarkText() {}
 
-    /** Base64url without padding. */
+    /** Encodes the bookmark as Base64url without padding. */
     static String encode(Bookmark bookmark) {
         VersionVector seen = bookmark.seen();
         VersionVector all = bookmark.perhaps();
@@ -46,11 +48,11 @@ final class BookmarkText {
     }
 
     /**
-     * The inverse of encode.
+     * Decodes a bookmark.
      *
-     * @param here of the replica that is to go on from there
-     * @return empty if that has not the same older writes, or does not know a writer
-     * @throws MalformedBytes if this is no bookmark
+     * @param here the version vector of the replica that will resume from the bookmark
+     * @return empty if that replica has different older writes or does not know one of the writers
+     * @throws MalformedBytes if the text is not a bookmark
      */
     static Optional<Bookmark> decode(String text, VersionVector here) {
         ByteReader in = new ByteReader(bytes(text));
@@ -90,7 +92,7 @@ final class BookmarkText {
         try {
             return Base64.getUrlDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new MalformedBytes("no base64");
+            throw new MalformedBytes("The bookmark is not valid Base64.");
         }
     }
 

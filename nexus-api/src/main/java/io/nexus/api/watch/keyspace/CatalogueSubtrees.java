@@ -18,15 +18,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /nexus/groups/{id}} and {@code /nexus/isps/{id}}, out of this node's copy of the catalogue. */
+/**
+ * The subtrees {@code /nexus/groups/{id}} and {@code /nexus/isps/{id}}, read from the local replica of the catalogue.
+ */
 public final class CatalogueSubtrees {
     private static final String GROUPS = "groups";
     private static final String ISPS = "isps";
 
-    /** Of the subtrees. */
+    /** The names of the subtrees. */
     public static final List<String> NAMES = List.of(GROUPS, ISPS);
 
-    /** The kinds of rows of stream 0 that they show. */
+    /** The kinds of meta segment rows that the subtrees show. */
     public static final List<Integer> KINDS = List.of(CatalogueKeys.GROUP, CatalogueKeys.ISP);
 
     private CatalogueSubtrees() {}
@@ -38,16 +40,16 @@ public final class CatalogueSubtrees {
                         ISPS, directory::isp, directory::isps, isp -> isp.spec().id(), CatalogueJson::isp));
     }
 
-    /** One key and its value. */
+    /** A key and its value. */
     public record Shown(KeyPath key, JsonNode json) {}
 
-    /** What the row of an ISP is in the key space. */
+    /** Converts the row of an ISP to its key and value. */
     public static Shown isp(byte[] value) {
         IspEntry isp = IspEntryCodec.decode(ByteBuffer.wrap(value));
         return new Shown(KeyPath.of(ISPS, isp.spec().id()), CatalogueJson.isp(isp));
     }
 
-    /** Null: there is none of that id. */
+    /** Finds an entry by id, or returns null. */
     private interface Finder<E> {
         @Nullable
         E find(String id);

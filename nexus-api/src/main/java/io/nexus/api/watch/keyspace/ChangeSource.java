@@ -5,48 +5,59 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent changes of a subtree on this node, read by position: the source keeps a bounded window and no readers'
- * state. A reader that takes {@link #position} first, lists the subtree then, and applies the changes after that
- * position in order has what this node has; so a change may be read that the listing showed already, and must be whole:
- * the new value, not a difference.
+ * The recent changes of a subtree on this node, read by position. The source keeps a bounded window and no state for
+ * its readers.
  *
- * <p>Thread-safe; never blocks: it is called on threads that serve many.
+ * <p>A reader gets in sync by taking the {@link #position}, listing the subtree, and then applying the changes after
+ * that position in order. It may read a change that the listing already showed, so each change carries the whole new
+ * value rather than a difference.
+ *
+ * <p>Thread-safe. It must not block, because it is called on a thread that serves all watchers.
  */
 public interface ChangeSource {
-    /** Up to where this node is: 1 to 512 characters of {@code A-Z a-z 0-9 . _ -}, understood by the source on any node. */
+    /**
+     * Returns the current position: 1 to 512 characters from {@code A-Z a-z 0-9 . _ -}, which the source on any node
+     * understands.
+     */
     String position();
 
     /**
-     * What follows a position.
+     * Reads the changes after a position.
      *
-     * @param max changes, at least 1; a batch that must stay together may be longer
+     * @param max the maximum number of changes, at least 1. A batch that must stay together may exceed it.
      */
     Reading read(String after, int max);
 
-    /** @param wake is run after each change is readable, on the writer's thread: it does not block */
+    /** Registers a callback that runs on the writer's thread once a change is readable. It must not block. */
     void addWake(Runnable wake);
 
     void removeWake(Runnable wake);
 
-    /** What a reader got. */
+    /** The result of a read. */
     sealed interface Reading {}
 
-    /** In order; empty if there is nothing new. {@code next} is the position after them. */
+    /** The changes in order, or none if there is nothing new. {@code next} is the position after them. */
     record Changes(List<KeyChange> changes, String next) implements Reading {
         public Changes {
             changes = List.copyOf(changes);
         }
     }
 
-    /** This node has not come as far as the position: it may soon. */
+    /** This node has not reached the position yet, but may do so soon. */
     record Behind() implements Reading {}
 
-    /** The changes are not here one by one, but what they came to can be read. */
+    /** The individual changes are unavailable, but their net effect can be read. */
     record Differs(Rest rest) implements Reading {}
 
-    /** What a reader lacks. One thread at a time calls next, which blocks on disk; any thread may close. */
+    /**
+     * Reads the net effect of the missed changes. One thread at a time calls {@link #next}, which blocks on disk. Any
+     * thread may close it.
+     */
     interface Rest extends AutoCloseable {
-        /** Some of it and the position after that; without changes at the end; null if it cannot be read: try again. */
+        /**
+         * Returns the next page and the position after it. The page is empty at the end, and null if it cannot be read
+         * now.
+         */
         @Nullable
         Changes next();
 
@@ -54,15 +65,15 @@ public interface ChangeSource {
         void close();
     }
 
-    /** The changes after the position are not here any more, or never were: read the subtree anew. */
+    /** The changes after the position are unavailable, so the reader must list the subtree again. */
     record Lost(String why) implements Reading {}
 
     /**
-     * One key.
+     * The change of one key.
      *
-     * @param path below the name of the subtree, decoded
-     * @param json null: the key is gone
-     * @param previous its value before; null if there was none, or if it is not known
+     * @param path the decoded path below the subtree's name
+     * @param json the new value, or null if the key was removed
+     * @param previous the old value, or null if there was none or it is unknown
      */
     record KeyChange(
             List<String> path,

@@ -1,5 +1,7 @@
 package io.nexus.api.watch.keyspace;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -16,17 +18,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /nexus/peers/{node}/} and {@code /nexus/hashring/state}: as this node sees them, out of its memory. */
+/**
+ * The subtrees {@code /nexus/peers/{node}/} and {@code /nexus/hashring/state}, built from this node's in-memory view.
+ */
 public final class ClusterSubtrees {
-    private static final Set<Integer> META = Set.of(0);
+    private static final Set<Integer> META = Set.of(META_SEGMENT);
 
     private ClusterSubtrees() {}
 
     /**
-     * Nodes by id, and by the name that they were given, with {@code addr}, {@code last_seen} (absent if never) and
-     * {@code pools}.
+     * Returns the subtree of the nodes, which can be addressed by id or by name. Each has {@code addr}, {@code pools}
+     * and, once it has been seen, {@code last_seen}.
      *
-     * @param clock of this node, to tell when another was last heard of
+     * @param clock the local clock, which converts the age of the last contact into a time
      */
     public static Subtree peers(ClusterService cluster, InstantSource clock) {
         return new Leaves("peers") {
@@ -60,7 +64,7 @@ public final class ClusterSubtrees {
         };
     }
 
-    /** The ring in force, with the owners as this node knows them. */
+    /** Returns the subtree of the current hash ring, with the segment leaders known to this node. */
     public static Subtree hashring(ClusterService cluster) {
         return new Leaves("hashring") {
             @Override
@@ -122,7 +126,7 @@ public final class ClusterSubtrees {
         return state;
     }
 
-    /** A subtree of a few leaves in memory, directly below its name or one directory deeper. */
+    /** A subtree with a few in-memory leaves, either directly below its name or one directory deeper. */
     private abstract static class Leaves implements Subtree {
         private final String name;
 
@@ -130,10 +134,10 @@ public final class ClusterSubtrees {
             this.name = name;
         }
 
-        /** @param directory "" where the leaves are directly below the name */
+        /** Returns the leaves of a directory, which is "" if they are directly below the name. */
         abstract SortedMap<String, JsonNode> leaves(String directory);
 
-        /** Null if the leaves are directly below the name. */
+        /** Returns the directories, or null if the leaves are directly below the name. */
         abstract @Nullable List<String> directories();
 
         @Override

@@ -8,11 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /**
- * A path of the key space, taken apart: {@code /nexus/pools/a%2Fb} is {@code [pools, a/b]}. In the text of an element
- * {@code /}, {@code %}, controls, blanks, {@code ?}, {@code #} and everything beyond ASCII are the %XX of their UTF-8
- * bytes (as RFC 3986, section 2.1); all else stands for itself, colons too.
+ * A path of the key space, split into decoded elements: {@code /nexus/pools/a%2Fb} is {@code [pools, a/b]}.
+ *
+ * <p>In the text form, {@code /}, {@code %}, {@code ?}, {@code #}, spaces, control characters and non-ASCII characters
+ * are percent-encoded as UTF-8 (RFC 3986, section 2.1). All other characters, including colons, are literal.
  */
 public record KeyPath(List<String> elements) {
     public static final String ROOT = "/nexus";
@@ -28,10 +30,10 @@ public record KeyPath(List<String> elements) {
     }
 
     /**
-     * Takes a text apart; "" is the root, and a slash at the end does not matter.
+     * Parses a path. The empty text is the root, and a trailing slash is ignored.
      *
-     * @param field of the request, for errors
-     * @throws ProblemException if it is no path of the key space
+     * @param field the request field to name in errors
+     * @throws ProblemException if the text is not a path of the key space
      */
     public static KeyPath parse(String field, String text) {
         String path = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
@@ -39,22 +41,24 @@ public record KeyPath(List<String> elements) {
             return KeyPath.of();
         }
         if (text.length() > CHARACTERS_MAX) {
-            throw wrong(field, "has " + text.length() + " characters, at most " + CHARACTERS_MAX + " are possible");
+            throw wrong(
+                    field,
+                    "The key has " + text.length() + " characters, but at most " + CHARACTERS_MAX + " are allowed.");
         }
         if (!path.startsWith(ROOT + "/")) {
-            throw wrong(field, "must begin with " + ROOT + "/");
+            throw wrong(field, "The key must begin with " + ROOT + "/.");
         }
         List<String> elements = new ArrayList<>();
         for (String element : path.substring(ROOT.length() + 1).split("/", -1)) {
             if (element.isEmpty()) {
-                throw wrong(field, "has an empty element");
+                throw wrong(field, "The key has an empty element.");
             }
             elements.add(decoded(field, element));
         }
         return new KeyPath(elements);
     }
 
-    /** The canonical text. */
+    /** Returns the canonical text. */
     @Override
     public String toString() {
         StringBuilder out = new StringBuilder(ROOT);
@@ -68,7 +72,7 @@ public record KeyPath(List<String> elements) {
     private static void encode(String element, StringBuilder out) {
         for (byte b : element.getBytes(StandardCharsets.UTF_8)) {
             if (b <= ' ' || b == 0x7f || ESCAPED.indexOf(b) >= 0) {
-                out.append('%').append(String.format(java.util.Locale.ROOT, "%02X", b & 0xff));
+                out.append('%').append(String.format(Locale.ROOT, "%02X", b & 0xff));
             } else {
                 out.append((char) b);
             }
@@ -94,7 +98,7 @@ public record KeyPath(List<String> elements) {
             int hi = i + 2 < in.length ? Character.digit(in[i + 1], 16) : -1;
             int lo = i + 2 < in.length ? Character.digit(in[i + 2], 16) : -1;
             if (hi < 0 || lo < 0) {
-                throw wrong(field, "has a % without two hexadecimal digits");
+                throw wrong(field, "The value has a % without two hexadecimal digits.");
             }
             out.put((byte) (hi << 4 | lo));
             i += 2;
@@ -102,7 +106,7 @@ public record KeyPath(List<String> elements) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(out.flip()).toString();
         } catch (CharacterCodingException e) {
-            throw wrong(field, "has escapes that are not UTF-8");
+            throw wrong(field, "The value has escapes that are not UTF-8.");
         }
     }
 

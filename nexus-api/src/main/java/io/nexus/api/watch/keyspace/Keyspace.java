@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key space of this node: answers from its own store, with position and age. Thread-safe, never blocks: the reading
- * is done by the executor. Futures fail with {@link ProblemException}.
+ * Serves reads of the key space from the local store, with the position and staleness of the data. Thread-safe and
+ * non-blocking, because the reads run on an executor. Futures fail with {@link ProblemException}.
  */
 public final class Keyspace {
     public static final int PAGE_DEFAULT = 100;
@@ -29,13 +29,15 @@ public final class Keyspace {
     private final Executor executor;
 
     /**
-     * @param subtrees with different names
-     * @param executor may block; a task too many is refused with a {@link ProblemException}
+     * Creates the key space.
+     *
+     * @param subtrees the subtrees, whose names must differ
+     * @param executor runs the blocking reads, and throws a {@link ProblemException} when it is overloaded
      */
     public Keyspace(List<Subtree> subtrees, ReplicaFreshness ages, Executor executor) {
         for (Subtree subtree : subtrees) {
             if (this.subtrees.put(subtree.name(), subtree) != null) {
-                throw new IllegalArgumentException("two subtrees " + subtree.name());
+                throw new IllegalArgumentException("Two subtrees have the name " + subtree.name() + ".");
             }
         }
         this.ages = ages;
@@ -43,21 +45,21 @@ public final class Keyspace {
     }
 
     /**
-     * What one key has.
+     * The result of reading one key.
      *
-     * @param key in its canonical spelling
-     * @param json null: no such key here
+     * @param key the canonical form of the key
+     * @param json the value, or null if this node has no such key
      */
     public record Found(String key, @Nullable JsonNode json, List<ReadPosition> asOf, String answeredBy) {}
 
     /**
-     * Some of what lies below a path.
+     * One page of the children of a path.
      *
-     * @param next "": this was the last page
+     * @param next the token of the next page, or "" after the last page
      */
     public record Listing(List<Entry> entries, String next, List<ReadPosition> asOf, String answeredBy) {}
 
-    /** @param json null for directories and for values too long for a list */
+    /** One child. {@code json} is null for a directory and for a value that is too long for a listing. */
     public record Entry(
             String key, boolean directory, @Nullable JsonNode json) {}
 
@@ -73,20 +75,21 @@ public final class Keyspace {
     }
 
     /**
-     * What lies directly below a path.
+     * Lists the direct children of a path.
      *
-     * @param prefix "" is the root
-     * @param size 0: {@value #PAGE_DEFAULT}
-     * @param token of the page before, "" for the first
+     * @param prefix the path, or "" for the root
+     * @param size the page size, or 0 for {@value #PAGE_DEFAULT}
+     * @param token the token from the previous page, or "" for the first page
      */
     public CompletableFuture<Listing> list(String prefix, int size, String token) {
         return reading(() -> {
             if (size < 0 || size > PAGE_MAX) {
-                throw Problem.field("page_size", "%d is not between 1 and %d", size, PAGE_MAX)
+                throw Problem.field("page_size", "The page size %d is not between 1 and %d.", size, PAGE_MAX)
                         .exception();
             }
             if (token.length() > TOKEN_MAX) {
-                throw Problem.field("page_token", "is not the token of a page").exception();
+                throw Problem.field("page_token", "The value is not a page token.")
+                        .exception();
             }
             List<String> path = KeyPath.parse("prefix", prefix).elements();
             Read read = read(path.isEmpty() ? null : subtrees.get(path.get(0)));
@@ -102,12 +105,12 @@ public final class Keyspace {
         });
     }
 
-    /** Before it is read. */
+    /** Captures positions and staleness. Call it before reading, so that the data is at least this fresh. */
     private Read read(@Nullable Subtree subtree) {
         return new Read(ages.now(), subtree == null ? null : subtree.asOf());
     }
 
-    /** @param besides of what lies in no segment */
+    /** The freshness of each segment and, if the subtree is stored outside the segments, of the subtree. */
     private record Read(
             Map<Integer, ReadPosition> segments, @Nullable ReadPosition besides) {
         List<ReadPosition> of(Set<Integer> picked) {
@@ -126,7 +129,8 @@ public final class Keyspace {
         }
         Subtree subtree = subtrees.get(path.get(0));
         if (subtree == null) {
-            throw Problem.field("prefix", "there is no %s", new KeyPath(path)).exception();
+            throw Problem.field("prefix", "The path %s does not exist.", new KeyPath(path))
+                    .exception();
         }
         return subtree.list(path.subList(1, path.size()), token, size);
     }

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A pool's allocations in this node's store. Blocks on disk. */
+/** Reads the allocations of a pool from the local store. Blocks on disk. */
 final class PoolRows {
-    /** Rows looked at for one page. */
+    /** The maximum number of rows examined for one page. */
     private static final int ROWS_MAX = 16_384;
 
     private final NodeStore store;
@@ -35,13 +35,16 @@ final class PoolRows {
     }
 
     /**
-     * Some of a pool's allocations.
+     * One page of a pool's allocations.
      *
-     * @param next where to go on; null at the end of the pool
+     * @param next the unit to continue from, or null at the end of the pool
      */
     record Found(List<AllocationView> holdings, @Nullable Long next) {}
 
-    /** At most so many, from a unit on. Fewer, though there are more, where many units are not given to anybody. */
+    /**
+     * Returns up to {@code max} allocations from a unit on. The page may be short although more follow, if many rows
+     * belong to unallocated units.
+     */
     Found from(PoolEntry pool, long firstUnit, int max) {
         List<AllocationView> found = new ArrayList<>();
         if (firstUnit > RowKeys.UNIT_MAX || max <= 0) {
@@ -53,7 +56,7 @@ final class PoolRows {
         byte[] from = RowKeys.allocation(pool.instance(), firstUnit);
         SegmentStore rows = store.segment(pool.segment());
         SegmentPool there = new SegmentPool(rows, pool);
-        CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // before the rows that it is asked about
+        CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // Read before the rows it applies to.
         rows.scan(prefix, from, (key, value) -> {
             if (cutoffs.isHeld(value)) {
                 found.add(holding(there.entry(), RowKeys.unit(key), value));

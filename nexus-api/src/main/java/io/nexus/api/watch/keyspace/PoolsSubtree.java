@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** {@code /nexus/pools/{pool}/config} and {@code .../bitmap}. */
+/** The subtree {@code /nexus/pools/{pool}/}, with the keys {@code config}, {@code threshold} and {@code bitmap}. */
 public final class PoolsSubtree implements Subtree {
-    /** A bitmap is made of the pool's rows: about a second of reading. */
+    /** A bitmap is built from the pool's rows. Reading this many takes about a second. */
     static final int BITMAP_ROWS_MAX = 1 << 20;
 
     private static final String CONFIG = "config";
@@ -78,7 +78,7 @@ public final class PoolsSubtree implements Subtree {
         return new Page(children, null, Set.of(META_SEGMENT));
     }
 
-    /** Null: the pool has none. */
+    /** Returns the pool's threshold state, or null if it has no thresholds or its usage is unknown. */
     private @Nullable ObjectNode threshold(PoolEntry pool) {
         PoolUse use = pools.use(pool.instance());
         return use == null || pool.spec().terms().thresholds().percents().isEmpty()
@@ -90,7 +90,7 @@ public final class PoolsSubtree implements Subtree {
                         .put("size", use.size());
     }
 
-    /** Pools as directories, by id. */
+    /** Lists the pools as directories, in the order of their ids. */
     static Page ids(List<PoolEntry> all, String after, int max) {
         List<Child> children = new ArrayList<>();
         String last = after;
@@ -113,16 +113,17 @@ public final class PoolsSubtree implements Subtree {
         if (use != null && use.allocated() + use.resting() > BITMAP_ROWS_MAX) {
             throw Problem.field(
                             "key",
-                            "a bitmap of %d units in use or at rest is more than this node makes at once (%d): list by-pool instead",
+                            "The pool has %d allocated, held or quarantined units, but a bitmap is limited to %d. List"
+                                    + " /nexus/allocations/by-pool instead.",
                             use.allocated() + use.resting(),
                             BITMAP_ROWS_MAX)
                     .exception();
         }
         RoaringBitmap bits = new RoaringBitmap();
-        AtomicInteger held = new AtomicInteger(); // the bitmap would count all its bits anew for each row
+        AtomicInteger held = new AtomicInteger(); // Avoids recounting the bitmap for each row.
         byte[] prefix = RowKeys.allocationsOf(pool.instance());
         SegmentStore rows = store.segment(pool.segment());
-        CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // before the rows that it is asked about
+        CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // Read before the rows it applies to.
         rows.scan(prefix, prefix, (key, value) -> {
             if (cutoffs.isHeld(value)) {
                 bits.add((int) RowKeys.unit(key));

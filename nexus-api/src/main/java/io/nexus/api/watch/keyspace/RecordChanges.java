@@ -23,14 +23,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of all records on this node, for those who watch. A position is {@code run.number.bookmark}: the number counts
- * in one run of one node, the bookmark is good at any.
+ * Provides the changes of the local records to watchers.
+ *
+ * <p>A position has the form {@code run.number.bookmark}. The number is valid only within one run of one node, and the
+ * bookmark is valid on any node.
  */
 final class RecordChanges implements RecordListener {
     private static final Pattern POSITION = Pattern.compile("([0-9a-z]{1,16})\\.([0-9]{1,18})\\.([A-Za-z0-9_-]*)");
-    /** Where no number counts. */
+    /** The prefix of a position that has only a bookmark. */
     private static final String NO_RUN = "0.0.";
-    /** Without one the position is good here only. So many characters are two dozen nodes that ever wrote. */
+    /**
+     * A longer bookmark is omitted, and the position is then valid only on this node. The limit allows about two dozen
+     * nodes that have ever written.
+     */
     private static final int BOOKMARK_MAX = 300;
 
     private final Records records;
@@ -39,13 +44,13 @@ final class RecordChanges implements RecordListener {
     private final List<Runnable> wakes = new CopyOnWriteArrayList<>();
     private volatile @Nullable Written written;
 
-    /** The bookmark that was written last: most readers are at the same. */
+    /** Caches the most recently encoded bookmark, because most readers are at the same one. */
     private record Written(Bookmark bookmark, String text) {}
 
     /**
-     * To be made before the records change.
+     * Starts listening. Must be called before the records change.
      *
-     * @param run one to 16 small letters and digits, unique for each start of a node
+     * @param run 1 to 16 lowercase letters and digits, unique for each start of a node
      */
     RecordChanges(Records records, String run) {
         this.records = records;
@@ -60,7 +65,10 @@ final class RecordChanges implements RecordListener {
         wakes.forEach(Runnable::run);
     }
 
-    /** What one subtree shows of it. */
+    /**
+     * Returns the change source of one subtree. {@code paths} maps a record's key to its path, or to null if it is not
+     * in the subtree.
+     */
     ChangeSource of(Function<String, @Nullable List<String>> paths) {
         return new ChangeSource() {
             @Override
@@ -102,7 +110,7 @@ final class RecordChanges implements RecordListener {
     private ChangeSource.Reading read(String after, int max, Function<String, @Nullable List<String>> paths) {
         Matcher position = POSITION.matcher(after);
         if (!position.matches()) {
-            return new ChangeSource.Lost("this is no place in the records");
+            return new ChangeSource.Lost("The resume token has an invalid record position.");
         }
         if (position.group(1).equals(run)) {
             long number = Long.parseLong(position.group(2));
@@ -125,9 +133,10 @@ final class RecordChanges implements RecordListener {
             }
             return reach == Reach.NOT_YET
                     ? new ChangeSource.Behind()
-                    : new ChangeSource.Lost("too much happened to the records since then");
+                    : new ChangeSource.Lost("The records have changed too much since the resume token was issued.");
         } catch (MalformedBytes e) {
-            return new ChangeSource.Lost("this place in the records is good only where it was given");
+            return new ChangeSource.Lost(
+                    "The record position in the resume token is valid only on the node that issued it.");
         }
     }
 
@@ -147,7 +156,7 @@ final class RecordChanges implements RecordListener {
         return revision == null || !revision.live() ? null : RecordJson.of(RecordService.view(revision));
     }
 
-    /** Reads what somebody lacks who comes from another node, or another run. */
+    /** Reads the changes missed by a watcher that resumes from another node or an earlier run. */
     private final class Rest implements ChangeSource.Rest {
         private static final int PAGE_BYTES = 64 << 10;
 
@@ -157,7 +166,7 @@ final class RecordChanges implements RecordListener {
 
         Rest(Bookmark from, Function<String, @Nullable List<String>> paths) {
             this.paths = paths;
-            // Between two writes the store is where the last change left it.
+            // Between two writes, the store matches the last entry of the recent changes.
             this.lent = new LazyResource<>(() -> records.betweenWrites(() -> difference(from)), Difference::close);
         }
 
@@ -172,7 +181,7 @@ final class RecordChanges implements RecordListener {
             return lent.use(this::page);
         }
 
-        /** Reads one page ahead, so that the last one leads to the place after it. */
+        /** Reads one page ahead, so that the last page can carry the final position. */
         private ChangeSource.Changes page(Difference difference) {
             List<ChangeSource.KeyChange> page = ahead == null ? read(difference) : ahead;
             List<ChangeSource.KeyChange> following = page.isEmpty() ? page : read(difference);
@@ -181,7 +190,7 @@ final class RecordChanges implements RecordListener {
             return new ChangeSource.Changes(page, next);
         }
 
-        /** Empty at the end. */
+        /** Returns the next page with changes in the subtree, or an empty list at the end. */
         private List<ChangeSource.KeyChange> read(Difference difference) {
             List<ChangeSource.KeyChange> shown = new ArrayList<>();
             List<Revision> page;

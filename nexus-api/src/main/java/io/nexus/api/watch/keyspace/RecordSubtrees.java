@@ -17,14 +17,17 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /nexus/subscribers/{id}/config}, {@code .../session} and {@code /nexus/devices/{id}}, out of this node's records. */
+/**
+ * The keys {@code /nexus/subscribers/{id}/config}, {@code /nexus/subscribers/{id}/session} and {@code
+ * /nexus/devices/{id}}, read from the local records.
+ */
 public final class RecordSubtrees {
     private static final String CONFIG = "config";
     private static final String SESSION = "session";
 
     private RecordSubtrees() {}
 
-    /** To be made once for the records of a node, before they change. */
+    /** Creates the subtrees. Call it once per node, before the records change. */
     public static List<Subtree> of(Records records) {
         long run = UUID.randomUUID().getMostSignificantBits();
         RecordChanges changes = new RecordChanges(records, Long.toUnsignedString(run, Character.MAX_RADIX));

@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The allocations of pools that do not overlap, in the order of their addresses, page by page. */
+/** Pages through the allocations of non-overlapping pools in address order. */
 final class SpacePager {
-    /** A page may end at a pool's end, so that many empty pools are not looked at for one page. */
+    /** A page ends after this many pools, which bounds the work when many pools are empty. */
     private static final int POOLS_MAX = 64;
 
     private static final Pattern TOKEN = Pattern.compile("([0-9a-f.:]+(?:/[0-9]+|-[0-9a-f.:]+))_([0-9]{1,10})");
@@ -28,7 +28,7 @@ final class SpacePager {
         this.values = values;
     }
 
-    /** @param pools in the order of their addresses */
+    /** Returns the page after the token. The pools must be in address order. */
     Page page(List<PoolEntry> pools, String after, int max) {
         Place from = after.isEmpty() ? null : place(after);
         List<Child> children = new ArrayList<>();
@@ -36,7 +36,7 @@ final class SpacePager {
         int looked = 0;
         for (PoolEntry pool : pools) {
             AddressRange addresses = pool.spec().addresses();
-            // A pool that grew or shrank since the last page is the same one, and its units have their numbers.
+            // Match by overlap: a pool that was resized since the last page keeps its unit numbers.
             int order = from == null
                     ? 1
                     : addresses.overlaps(from.addresses) ? 0 : addresses.first().compareTo(from.addresses.first());
@@ -71,7 +71,7 @@ final class SpacePager {
         Matcher matcher = TOKEN.matcher(token);
         Parsed<AddressRange> addresses = matcher.matches() ? AddressRange.parse(matcher.group(1)) : Parsed.bad("");
         if (!addresses.isOk()) {
-            throw Problem.field("page_token", "is not the token of a page of this list")
+            throw Problem.field("page_token", "The value is not a page token of this list.")
                     .exception();
         }
         return new Place(addresses.get(), Long.parseLong(matcher.group(2)));

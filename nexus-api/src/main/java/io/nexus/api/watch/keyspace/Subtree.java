@@ -7,46 +7,48 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One part of the key space, plugged in under its name: {@code /nexus/{name}/...}. Paths here are what follows the name,
- * decoded: {@code /nexus/subscribers/olt%2F1/config} is asked of the subtree {@code subscribers} as
- * {@code ["olt/1", "config"]}. Reads this node's own store as it is now; says nothing of other nodes.
+ * The part of the key space under {@code /nexus/{name}/}. It shows the current state of the local store and does not
+ * contact other nodes.
  *
- * <p>Thread-safe. Reading may block on disk and is bounded by the page. What a caller spelled wrong is a
+ * <p>Paths are decoded and relative to the name: {@code /nexus/subscribers/olt%2F1/config} reaches the subtree
+ * {@code subscribers} as {@code ["olt/1", "config"]}. A malformed path causes a
  * {@link io.nexus.api.error.ProblemException} that names the field {@code key}.
+ *
+ * <p>Thread-safe. A read may block on disk, and its work is bounded by the page size.
  */
 public interface Subtree {
-    /** One element of a path, unique in the node. */
+    /** Returns the subtree's path element, which is unique in the key space. */
     String name();
 
-    /** The value of a key. A path that names a directory has none. */
+    /** Returns the value of a key. A directory has no value. */
     Value get(List<String> path);
 
     /**
-     * What lies directly below a path, in an order that does not change.
+     * Lists the direct children of a path in a stable order.
      *
-     * @param after token of the page before, "" for the first; made by {@link Page#next} of any node
-     * @param max 1 to 1000 children; fewer may be returned to keep the work bounded
+     * @param after the {@link Page#next} token of the previous page, from any node, or "" for the first page
+     * @param max the page size, from 1 to 1000. Fewer children may be returned to bound the work.
      */
     Page list(List<String> path, String after, int max);
 
     /**
-     * Position and age of what is read here and lies in no segment; null: everything does. To be asked before anything is
-     * read.
+     * Returns the position and staleness of data that is stored outside the segments, or null if the subtree has none.
+     * Call it before reading.
      */
     default @Nullable ReadPosition asOf() {
         return null;
     }
 
-    /** Where changes below this name can be followed; null if they cannot. */
+    /** Returns the subtree's own change source, or null if it has none. */
     default @Nullable ChangeSource changes() {
         return null;
     }
 
     /**
-     * A value, or its absence.
+     * The result of reading a key.
      *
-     * @param json null: there is no such key in this node's copy
-     * @param segments from whose copies it was read; empty if from none
+     * @param json the value, or null if the local replica has no such key
+     * @param segments the segments that were read, possibly none
      */
     record Value(@Nullable JsonNode json, Set<Integer> segments) {
         public Value {
@@ -55,10 +57,10 @@ public interface Subtree {
     }
 
     /**
-     * Some children of a path.
+     * One page of the children of a path.
      *
-     * @param next token of the next page, at most 1 KiB; null: these were the last
-     * @param segments from whose copies they were read
+     * @param next the token of the next page, at most 1 KiB, or null after the last page
+     * @param segments the segments that were read
      */
     record Page(List<Child> children, @Nullable String next, Set<Integer> segments) {
         public Page {
@@ -68,11 +70,11 @@ public interface Subtree {
     }
 
     /**
-     * One child.
+     * One child of a path.
      *
-     * @param name its element of the path, decoded
-     * @param directory has children and no value
-     * @param json its value; null for directories and for values too long for a list
+     * @param name its decoded path element
+     * @param directory it has children and no value
+     * @param json its value; null for a directory and for a value that is too long for a listing
      */
     record Child(String name, boolean directory, @Nullable JsonNode json) {
         public static Child directory(String name) {

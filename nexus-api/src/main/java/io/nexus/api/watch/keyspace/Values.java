@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.service.AllocationView;
 import io.nexus.statemachine.model.PoolEntry;
 
-/** How allocations and pools look as JSON. Pure. */
+/** Renders allocations and pools as JSON for the key space. Implementations are stateless. */
 public interface Values {
     JsonNode allocation(AllocationView holding);
 
-    /** Without its use. */
+    /** Renders the pool's configuration, without its usage. */
     JsonNode pool(PoolEntry pool);
 }

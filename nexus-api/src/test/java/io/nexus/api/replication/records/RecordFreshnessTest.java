@@ -90,7 +90,7 @@ class RecordFreshnessTest {
         freshness.missed("b");
         freshness.settle(VersionVector.EMPTY, false);
         assertThat(freshness.complete()).isFalse();
-        assertThatThrownBy(freshness::requireComplete).hasMessageContaining("not all arrived");
+        assertThatThrownBy(freshness::requireComplete).hasMessageContaining("not received all records");
         freshness.answered("a", VersionVector.EMPTY, false, now);
         freshness.settle(VersionVector.EMPTY, false);
         assertThat(freshness.complete()).as("a may be as empty as this one").isFalse();

@@ -46,7 +46,7 @@ final class RecordScrubTest {
             assertThat(scrub.warnings())
                     .singleElement()
                     .asString()
-                    .contains("not what was written", "Do not delete them", "backup");
+                    .contains("are corrupt", "Do not delete them", "backup");
             UUID other = UUID.fromString(RecordLab.id(2));
             records.otherCopies().heard(new Statement(other, records.state()));
             records.otherCopies().look(records.state().vector(), Set.of(other), 0);

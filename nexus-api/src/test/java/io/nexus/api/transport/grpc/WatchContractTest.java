@@ -173,7 +173,7 @@ final class WatchContractTest extends GrpcFixture {
             heard.entriesToTheEnd();
             all.add(heard);
         }
-        assertThat(failure(WatchRequest.newBuilder().addPools("homes"))).contains("UNAVAILABLE", "ask another node");
+        assertThat(failure(WatchRequest.newBuilder().addPools("homes"))).contains("UNAVAILABLE", "Use another node");
         all.get(0).call.cancel(null);
         org.awaitility.Awaitility.await().atMost(Duration.ofSeconds(10)).untilAsserted(() -> {
             Heard heard = watch(WatchRequest.newBuilder().addPools("homes").setSnapshot(true));
