@@ -37,8 +37,8 @@ public record PeerAddresses(String self, List<String> all) {
      *
      * @param entries {@code host}, {@code host:port}, {@code [v6]} or {@code [v6]:port}; empty for a one-node cluster
      * @param advertised this node's address, in one of the same forms; added if the entries omit it
-     * @throws IllegalArgumentException if an entry is malformed or repeated, or if there are more than {@link #MAX_NODES}
-     *     nodes
+     * @throws IllegalArgumentException if an entry is malformed or repeated, or if there are more than
+     *     {@link #MAX_NODES} nodes
      */
     public static PeerAddresses of(Collection<String> entries, String advertised) {
         String self = normalize(advertised);

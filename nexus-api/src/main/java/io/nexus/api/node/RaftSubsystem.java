@@ -55,8 +55,8 @@ import org.slf4j.LoggerFactory;
  * Assembles and runs the Raft components of a node: the Raft groups, batching, routing, failover and periodic
  * maintenance.
  *
- * <p>Call {@link #start} first. To shut down, call {@link #transferLeadership} while the node still serves requests, then
- * {@link #close}. The store must stay open until {@code close} has returned.
+ * <p>Call {@link #start} first. To shut down, call {@link #transferLeadership} while the node still serves requests,
+ * then {@link #close}. The store must stay open until {@code close} has returned.
  */
 public final class RaftSubsystem implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftSubsystem.class);

@@ -23,8 +23,8 @@ final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedLi
     /**
      * The components that the dispatcher calls.
      *
-     * @param hasOtherReplica returns whether another node seems to have an equally recent replica of the segment. If none does,
-     *     the corrupt replica stays in use, because it is better than none
+     * @param hasOtherReplica returns whether another node seems to have an equally recent replica of the segment. If
+     *     none does, the corrupt replica stays in use, because it is better than none
      */
     record Dependencies(
             Supplier<RaftSubsystem> raft,

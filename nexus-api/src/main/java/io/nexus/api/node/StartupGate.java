@@ -99,16 +99,14 @@ final class StartupGate {
 
     /** Returns the lease clock. Reading it throws NODE_STARTING until this node has verified its time. */
     InstantSource clock() {
-        return () -> {
-            return Instant.ofEpochMilli(requireOpen()
-                    .timestamps
-                    .millis()
-                    .orElseThrow(() -> Problem.retry(
-                                    Reason.NODE_STARTING,
-                                    RETRY_AFTER,
-                                    "This node has not compared its clock with the other nodes yet. Retry in a second.")
-                            .exception()));
-        };
+        return () -> Instant.ofEpochMilli(requireOpen()
+                .timestamps
+                .millis()
+                .orElseThrow(() -> Problem.retry(
+                                Reason.NODE_STARTING,
+                                RETRY_AFTER,
+                                "This node has not compared its clock with the other nodes yet. Retry in a second.")
+                        .exception()));
     }
 
     /** Returns the lease clock with a fallback to the given clock, for work that must go on without other nodes. */
@@ -202,8 +200,8 @@ final class StartupGate {
     private final class GatedLookups implements Lookups {
         @Override
         public CompletableFuture<LookupResult> bySubscriber(
-                String subscriber, @Nullable String poolId, ReadConsistency demand, long deadline) {
-            return running(lookups -> lookups.bySubscriber(subscriber, poolId, demand, deadline));
+                String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadline) {
+            return whenOpen(lookups -> lookups.bySubscriber(subscriber, poolId, consistency, deadline));
         }
 
         @Override
@@ -214,18 +212,18 @@ final class StartupGate {
 
         @Override
         public CompletableFuture<LookupResult> byAddress(
-                String space, Prefix address, ReadConsistency demand, long deadline) {
-            return running(lookups -> lookups.byAddress(space, address, demand, deadline));
+                String space, Prefix address, ReadConsistency consistency, long deadline) {
+            return whenOpen(lookups -> lookups.byAddress(space, address, consistency, deadline));
         }
 
         @Override
         public CompletableFuture<LookupResult> known(String subscriber) {
-            return running(lookups -> lookups.known(subscriber));
+            return whenOpen(lookups -> lookups.known(subscriber));
         }
 
         @Override
         public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
-            return running(lookups -> lookups.spellingInUse(subscriber, poolIds));
+            return whenOpen(lookups -> lookups.spellingInUse(subscriber, poolIds));
         }
 
         @Override
@@ -236,29 +234,29 @@ final class StartupGate {
 
         @Override
         public CompletableFuture<HistoryResult> past(
-                HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
-            return running(lookups -> lookups.past(question, demand, deadlineNanos));
+                HistoryQuery query, ReadConsistency consistency, long deadlineNanos) {
+            return whenOpen(lookups -> lookups.past(query, consistency, deadlineNanos));
         }
 
         @Override
         public CompletableFuture<Map<Integer, Long>> level(
-                ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
-            return running(lookups -> lookups.level(demand, segments, deadlineNanos));
+                ReadConsistency consistency, Supplier<Set<Integer>> segments, long deadlineNanos) {
+            return whenOpen(lookups -> lookups.level(consistency, segments, deadlineNanos));
         }
 
         @Override
         public CompletableFuture<Explanation> explain(String space, Prefix address, long deadlineNanos) {
-            return running(lookups -> lookups.explain(space, address, deadlineNanos));
+            return whenOpen(lookups -> lookups.explain(space, address, deadlineNanos));
         }
 
         @Override
         public CompletableFuture<Explanation> explain(String subscriber, long deadlineNanos) {
-            return running(lookups -> lookups.explain(subscriber, deadlineNanos));
+            return whenOpen(lookups -> lookups.explain(subscriber, deadlineNanos));
         }
 
         @Override
         public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool) {
-            return running(lookups -> lookups.reservations(pool));
+            return whenOpen(lookups -> lookups.reservations(pool));
         }
 
         @Override
@@ -271,9 +269,9 @@ final class StartupGate {
             }
         }
 
-        private <T> CompletableFuture<T> running(Function<Lookups, CompletableFuture<T>> question) {
+        private <T> CompletableFuture<T> whenOpen(Function<Lookups, CompletableFuture<T>> query) {
             Components running = components;
-            return running == null ? CompletableFuture.failedFuture(starting()) : question.apply(running.lookups);
+            return running == null ? CompletableFuture.failedFuture(starting()) : query.apply(running.lookups);
         }
     }
 

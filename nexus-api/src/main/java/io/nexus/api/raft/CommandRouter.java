@@ -27,8 +27,8 @@ public interface CommandRouter {
     CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos);
 
     /**
-     * The cluster's {@link FeatureLevel} as this node knows it. {@link #submit} fails with UPGRADE_REQUIRED for a command
-     * that needs a higher one. A router that stands in front of another one must delegate this method.
+     * The cluster's {@link FeatureLevel} as this node knows it. {@link #submit} fails with UPGRADE_REQUIRED for a
+     * command that needs a higher one. A router that stands in front of another one must delegate this method.
      */
     default int featureLevel() {
         return FeatureLevel.HIGHEST;

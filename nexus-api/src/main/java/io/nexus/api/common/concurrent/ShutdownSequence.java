@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Closes the parts of a component in a fixed order. If a part fails to close, the failure is logged and the remaining
- * parts are still closed. A failure therefore cannot skip a part: the Raft groups, for example, are always closed before
- * the store that they write to.
+ * parts are still closed. A failure therefore cannot skip a part: the Raft groups, for example, are always closed
+ * before the store that they write to.
  *
  * <p>Not thread-safe: all calls of {@link #register} must happen before {@link #close}.
  */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds futures that wait, with a timeout, for a condition on a key. Thread-safe.
  *
- * <p>A caller must check its condition again after {@link #register}, because the condition may have become true between
- * its first check and the registration.
+ * <p>A caller must check its condition again after {@link #register}, because the condition may have become true
+ * between its first check and the registration.
  *
  * @param <K> the key
  * @param <C> the description of a condition
@@ -30,7 +30,8 @@ public final class WaiterRegistry<K, C, R> {
     /**
      * Creates an empty registry.
      *
-     * @param timeoutResult the result of a wait that times out, or that is refused because {@code maxWaiters} are waiting
+     * @param timeoutResult the result of a wait that times out, or that is refused because {@code maxWaiters} are
+     *     waiting
      */
     public WaiterRegistry(int maxWaiters, R timeoutResult) {
         this.maxWaiters = maxWaiters;

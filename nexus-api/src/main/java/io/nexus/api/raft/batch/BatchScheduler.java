@@ -133,7 +133,8 @@ final class BatchScheduler {
      * Asks whether a segment may propose a batch now.
      *
      * @param wake identifies the segment; if the segment must wait, it is called when the segment is admitted
-     * @return the number of the round, which the caller must pass to {@link #completedCommands}; 0 if the segment must wait
+     * @return the number of the round, which the caller must pass to {@link #batchCompleted}; 0 if the segment must
+     *     wait
      */
     synchronized long tryAdmit(Runnable wake) {
         if (admitted.remove(wake)) {

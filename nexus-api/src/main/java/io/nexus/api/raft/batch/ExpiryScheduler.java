@@ -58,8 +58,8 @@ public final class ExpiryScheduler {
      * @param idleInterval the interval between rounds at other times
      * @param scanInterval the interval between scans of a segment that has no backlog
      * @param maxLeasesPerRound the maximum number of leases in one round, over all segments
-     * @param maxLeasesPerSlice the maximum number of leases of one segment in one round; a client may have to wait for one such
-     *     slice
+     * @param maxLeasesPerSlice the maximum number of leases of one segment in one round; a client may have to wait for
+     *     one such slice
      * @param maxQueueLength a segment with more queued commands is skipped
      * @param tickAfter the time without a log entry after which a tick is proposed
      */

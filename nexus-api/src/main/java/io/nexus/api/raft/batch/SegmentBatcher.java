@@ -94,7 +94,8 @@ public final class SegmentBatcher {
      * @param maxOutstanding the number of batches without a response, including timed-out ones, at which the batcher
      *     refuses commands as NOT_READY
      * @param responseTimeout the time after which the outcome of a batch is reported as unknown
-     * @param fullBatchCommands the queue length at which a batch counts as full, and may be proposed while another is in flight
+     * @param fullBatchCommands the queue length at which a batch counts as full, and may be proposed while another is
+     *     in flight
      * @param maxLinger the longest time that a batch lingers for returning clients
      */
     public record Limits(

@@ -45,8 +45,9 @@ import org.slf4j.LoggerFactory;
  * change but never a wrong result. All other failures (a partition, a frozen process, a silent survivor, a candidate
  * that also dies) are left to the Ratis timeouts.
  *
- * <p>Any thread may call {@link #connectionClosed} and the gRPC service. All other work runs on one thread, which may block on a
- * connection attempt. Starting an election waits for the disk, so a separate pool starts several in parallel.
+ * <p>Any thread may call {@link #connectionClosed} and the gRPC service. All other work runs on one thread, which may
+ * block on a connection attempt. Starting an election waits for the disk, so a separate pool starts several in
+ * parallel.
  */
 public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);

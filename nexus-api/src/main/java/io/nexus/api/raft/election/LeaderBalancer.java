@@ -57,7 +57,8 @@ public final class LeaderBalancer {
      * The rate limits of balancing.
      *
      * @param transferInterval the minimum interval between two balancing transfers by this node
-     * @param quietPeriod how long to wait after a node has come up, because it and the nodes that feed it are busy catching up
+     * @param quietPeriod how long to wait after a node has come up, because it and the nodes that feed it are busy
+     *     catching up
      * @param retryInterval the minimum interval between two attempts for the same Raft group
      * @param maxLagEntries the number of entries by which a follower may lag without preventing the transfer
      */

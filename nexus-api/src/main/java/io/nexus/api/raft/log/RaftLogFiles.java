@@ -48,7 +48,9 @@ public record RaftLogFiles(Path group) {
         return logs;
     }
 
-    /** The index at which the log starts; -1 without files. A crash during a purge can leave older files before a gap. */
+    /**
+     * The index at which the log starts; -1 without files. A crash during a purge can leave older files before a gap.
+     */
     public long firstIndex() throws IOException {
         long first = -1;
         long next = -1;

@@ -30,7 +30,8 @@ public final class ForwardLinks implements AutoCloseable {
      * @param maxFrameCommands the maximum number of commands in one frame
      * @param maxFrameBytes the maximum encoded size of the commands in one frame; a single command may exceed it
      * @param writeTimeout a stream that is not writable for this long is cancelled
-     * @param responseTimeout a stream without a response for this long is cancelled; must exceed the leader's batch timeout
+     * @param responseTimeout a stream without a response for this long is cancelled; must exceed the leader's batch
+     *     timeout
      * @param maxBackoff the maximum delay between attempts to open a stream
      */
     public record Limits(

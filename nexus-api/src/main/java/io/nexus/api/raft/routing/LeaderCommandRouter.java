@@ -68,7 +68,8 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
      *
      * @param maxPending the maximum number of pending commands from this node's clients
      * @param maxCommandBytes the maximum encoded size of a command
-     * @param deadlineMargin how long before the caller's deadline the router gives up, capped at a tenth of the remaining time
+     * @param deadlineMargin how long before the caller's deadline the router gives up, capped at a tenth of the
+     *     remaining time
      * @param failFastAfter the duration after which an outage makes new commands fail fast
      * @param failFastTimeout the timeout of a command during such an outage
      */

@@ -48,8 +48,8 @@ final class RoutedCommand implements CommandAttempt.Callback {
     /**
      * Creates the command.
      *
-     * @param responseDeadlineNanos the {@link System#nanoTime} at which the router gives up, shortly before the caller's
-     *     deadline
+     * @param responseDeadlineNanos the {@link System#nanoTime} at which the router gives up, shortly before the
+     *     caller's deadline
      */
     RoutedCommand(int segment, Envelope envelope, byte[] encoded, long responseDeadlineNanos, Listener listener) {
         this.segment = segment;

@@ -39,7 +39,8 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
      * Creates the customizer.
      *
      * @param nodeId the id of this node; messages addressed to another id are refused
-     * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not running
+     * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not
+     *     running
      * @param onConnectionClosed receives the node id of a peer whose connection has closed; must not block
      */
     public RaftTransport(

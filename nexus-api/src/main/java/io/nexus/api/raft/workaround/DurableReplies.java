@@ -43,7 +43,8 @@ public final class DurableReplies implements ServerInterceptor, AutoCloseable {
     /**
      * Creates the interceptor.
      *
-     * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not running
+     * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not
+     *     running
      */
     public DurableReplies(ToLongFunction<RaftGroupId> lastSyncedIndex) {
         this.lastSyncedIndex = lastSyncedIndex;

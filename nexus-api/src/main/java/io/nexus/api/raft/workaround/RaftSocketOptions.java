@@ -28,7 +28,9 @@ public final class RaftSocketOptions extends ChannelInitializerExtension {
 
     /** How long data or a keepalive probe may stay unacknowledged. Allows four retransmissions on a lossy link. */
     private static final int SILENCE_TIMEOUT_MILLIS = 5_000;
-    /** Netty's default of 30 s would keep a channel dialling the peer's former address. Allows one SYN retransmission. */
+    /**
+     * Netty's default of 30 s would keep a channel dialling the peer's former address. Allows one SYN retransmission.
+     */
     private static final int CONNECT_TIMEOUT_MILLIS = 2_500;
     /** Probes cover connections that carry only vote requests, and are idle between elections. */
     private static final int KEEPALIVE_IDLE_SECONDS = 2;
