@@ -38,13 +38,13 @@ final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedLi
     }
 
     @Override
-    public void foundWrong(int segment) {
+    public void onCorruption(int segment) {
         corruptVotingReplicas.add(segment); // add it first, because the end of the fetch removes it
         if (dependencies.raft.get().refetch(segment)) {
             dependencies.metrics.diverged();
         } else {
             corruptVotingReplicas.remove(segment);
-            dependencies.feed.get().foundWrong(segment);
+            dependencies.feed.get().onCorruption(segment);
         }
     }
 
@@ -54,7 +54,7 @@ final class RepairDispatcher implements CorruptionListener, IntPredicate, FeedLi
      */
     void writerChanged(int segment) {
         if (corruptVotingReplicas.remove(segment) || !dependencies.hub.trusts(segment)) {
-            foundWrong(segment);
+            onCorruption(segment);
         }
     }
 

@@ -171,7 +171,7 @@ final class RunningNode implements AutoCloseable {
                         new PlacementMetrics(base.meters())),
                 base.setup().placement());
         PeerProgress progress = PeerProgress.from(membership.reports());
-        feed = new FeedClient(new FeedClient.Ports(
+        feed = new FeedClient(new FeedClient.Dependencies(
                 channels,
                 raft.groups(),
                 view,
@@ -194,9 +194,9 @@ final class RunningNode implements AutoCloseable {
                 new NexusIndexRule(),
                 raft::inspect,
                 raft::stopReplica,
-                hub::foundWrong,
+                hub::reportCorruption,
                 new AuditMetrics(base.meters())));
-        scrubber = new Scrubber(new Scrubber.Ports(
+        scrubber = new Scrubber(new Scrubber.Dependencies(
                 auditor,
                 hub,
                 progress,
@@ -205,7 +205,7 @@ final class RunningNode implements AutoCloseable {
                 feedMetrics,
                 base.setup().config().clset().scrubInterval(),
                 failure -> fatal.fatal("The store failed during a scrub.", failure)));
-        hub.onWrong(repairs);
+        hub.setCorruptionListener(repairs);
         lookups = new LocalLookups(
                 new ReadSources(
                         base.store(),

@@ -65,13 +65,13 @@ public final class FlowControlledStream<T> {
 
     /** Sends a message, blocking until the transport is ready. Only the body may call this method. */
     public void send(T message) throws InterruptedException {
-        long since = System.nanoTime();
+        long startNanos = System.nanoTime();
         synchronized (readiness) {
             while (!out.isReady()) {
                 if (out.isCancelled()) {
                     throw status(Status.CANCELLED, "The receiver cancelled the call.");
                 }
-                if (System.nanoTime() - since > STALL_TIMEOUT_NANOS) {
+                if (System.nanoTime() - startNanos > STALL_TIMEOUT_NANOS) {
                     throw status(Status.ABORTED, "The receiver is too slow: it accepted no data within the timeout.");
                 }
                 readiness.wait(POLL_INTERVAL_MILLIS);

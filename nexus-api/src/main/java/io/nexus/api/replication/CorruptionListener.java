@@ -3,5 +3,5 @@ package io.nexus.api.replication;
 /** Notified when the rows of a local replica do not match its position. Called on any thread; must not block. */
 @FunctionalInterface
 public interface CorruptionListener {
-    void foundWrong(int segment);
+    void onCorruption(int segment);
 }

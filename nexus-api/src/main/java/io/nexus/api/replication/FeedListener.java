@@ -35,7 +35,7 @@ public interface FeedListener extends StepListener {
      * @param rows the local replica before the replacement
      * @param branches the fork table of the newer incarnation
      */
-    default void onLeaving(StoreSnapshot rows, Branches branches) {}
+    default void beforeBranchReplaced(StoreSnapshot rows, Branches branches) {}
 
     /** Returns a listener that notifies the given listeners in order. */
     static FeedListener all(List<FeedListener> listeners) {
@@ -57,8 +57,8 @@ public interface FeedListener extends StepListener {
             }
 
             @Override
-            public void onLeaving(StoreSnapshot rows, Branches branches) {
-                targets.forEach(l -> l.onLeaving(rows, branches));
+            public void beforeBranchReplaced(StoreSnapshot rows, Branches branches) {
+                targets.forEach(l -> l.beforeBranchReplaced(rows, branches));
             }
 
             @Override

@@ -64,7 +64,7 @@ public final class FeedMapper {
                 .build();
     }
 
-    public static CatchUpChunk last(Position position) {
+    public static CatchUpChunk lastChunk(Position position) {
         byte[] bytes = PositionCodec.encode(position);
         return CatchUpChunk.newBuilder()
                 .setLast(true)
@@ -79,7 +79,7 @@ public final class FeedMapper {
      * @throws CorruptBytes if the checksum does not match
      */
     public static List<RowChange> rows(CatchUpChunk chunk) {
-        return RowCodec.decode(checked(chunk.getRows(), chunk.getCrc32C()));
+        return RowCodec.decode(verifiedBytes(chunk.getRows(), chunk.getCrc32C()));
     }
 
     /**
@@ -88,14 +88,14 @@ public final class FeedMapper {
      * @throws CorruptBytes if the checksum does not match
      */
     public static Position position(CatchUpChunk last) {
-        return PositionCodec.decode(checked(last.getPosition(), last.getCrc32C()));
+        return PositionCodec.decode(verifiedBytes(last.getPosition(), last.getCrc32C()));
     }
 
     /**
      * Returns true if the requester already has the rows of this position. The log index is ignored, because the log
      * can advance without changing a row.
      */
-    public static boolean isKnown(CatchUpRequest request, Position position) {
+    public static boolean requesterHasRows(CatchUpRequest request, Position position) {
         if (request.getKnown().isEmpty()) {
             return false;
         }
@@ -110,7 +110,7 @@ public final class FeedMapper {
      *
      * @throws CorruptBytes if the checksum does not match
      */
-    public static byte[] checked(ByteString part, int crc) {
+    public static byte[] verifiedBytes(ByteString part, int crc) {
         byte[] bytes = part.toByteArray();
         if (crc(bytes) != crc) {
             throw new CorruptBytes("The received bytes do not match their checksum.");

@@ -65,8 +65,8 @@ public final class FeedMetrics {
         meters.gauge(ENTRIES, allocations::getAsLong);
     }
 
-    public void lag(int stream, LongSupplier steps) {
-        meters.gauge(LAG, steps::getAsLong, "stream", Integer.toString(stream));
+    public void lag(int stream, LongSupplier changeSets) {
+        meters.gauge(LAG, changeSets::getAsLong, "stream", Integer.toString(stream));
     }
 
     public void acknowledged(long nanosSinceCommit) {
@@ -95,11 +95,11 @@ public final class FeedMetrics {
     }
 
     /** Registers the gauge for the scrubbed fraction of the segments, from 0 to 1. */
-    public void scrubProgress(DoubleSupplier share) {
-        meters.gauge(SCRUB_PROGRESS, share::getAsDouble);
+    public void scrubProgress(DoubleSupplier fraction) {
+        meters.gauge(SCRUB_PROGRESS, fraction::getAsDouble);
     }
 
-    public void caughtUp(long bytes) {
+    public void snapshotBytesReceived(long bytes) {
         catchUpBytes.inc(bytes);
     }
 }

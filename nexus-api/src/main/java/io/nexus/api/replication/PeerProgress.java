@@ -19,15 +19,15 @@ public interface PeerProgress {
     /** Returns a view of the heartbeat reports. */
     static PeerProgress from(PeerReports heartbeats) {
         return segment -> {
-            List<Progress> heard = new ArrayList<>();
+            List<Progress> reported = new ArrayList<>();
             for (PeerReport report : heartbeats.reports()) {
-                PeerReport.Replica copy = report.replicas().get(segment);
-                if (copy != null) {
-                    heard.add(new Progress(
-                            report.nodeId(), copy.incarnation(), copy.seq(), copy.intact(), copy.digest()));
+                PeerReport.Replica replica = report.replicas().get(segment);
+                if (replica != null) {
+                    reported.add(new Progress(
+                            report.nodeId(), replica.incarnation(), replica.seq(), replica.intact(), replica.digest()));
                 }
             }
-            return heard;
+            return reported;
         };
     }
 

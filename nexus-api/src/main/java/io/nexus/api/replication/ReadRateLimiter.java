@@ -10,28 +10,28 @@ import java.util.function.IntConsumer;
  * interrupted. Not thread-safe.
  */
 public final class ReadRateLimiter implements IntConsumer {
-    private static final int CHECK_BYTES = 64 << 10;
+    private static final int CHECK_INTERVAL_BYTES = 64 << 10;
 
-    private static final int REST = 3;
-    private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int BACKGROUND_PAUSE_FACTOR = 3;
+    private static final long MAX_CPU_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final long bytesPerSecond;
     /** The minimum pause, as a multiple of the time spent reading. */
-    private final int rest;
+    private final int pauseFactor;
 
     private long startedNanos = System.nanoTime();
     private long resumedNanos = startedNanos;
     private long bytes;
-    private int unchecked;
+    private int uncheckedBytes;
 
     /** Creates a limiter for the given average rate. */
     public ReadRateLimiter(long bytesPerSecond) {
         this(bytesPerSecond, 0);
     }
 
-    private ReadRateLimiter(long bytesPerSecond, int rest) {
+    private ReadRateLimiter(long bytesPerSecond, int pauseFactor) {
         this.bytesPerSecond = bytesPerSecond;
-        this.rest = rest;
+        this.pauseFactor = pauseFactor;
     }
 
     /**
@@ -39,27 +39,30 @@ public final class ReadRateLimiter implements IntConsumer {
      * thread to about a quarter of a CPU core.
      */
     public static ReadRateLimiter inBackground(long bytesPerSecond) {
-        return new ReadRateLimiter(bytesPerSecond, REST);
+        return new ReadRateLimiter(bytesPerSecond, BACKGROUND_PAUSE_FACTOR);
     }
 
     /** Aborts a scan whose thread was interrupted. */
-    public static final class Interrupted extends RuntimeException {
+    public static final class ScanInterruptedException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
     @Override
     public void accept(int read) {
-        unchecked += read;
-        if (unchecked < CHECK_BYTES) {
+        uncheckedBytes += read;
+        if (uncheckedBytes < CHECK_INTERVAL_BYTES) {
             return;
         }
-        bytes += unchecked;
-        unchecked = 0;
-        long arrived = System.nanoTime();
-        long ahead = startedNanos + bytes * TimeUnit.SECONDS.toNanos(1) / bytesPerSecond - arrived;
-        long due = arrived + Math.max(ahead, Math.min((arrived - resumedNanos) * rest, REST_NANOS_MAX));
-        for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-            LockSupport.parkNanos(left);
+        bytes += uncheckedBytes;
+        uncheckedBytes = 0;
+        long calledNanos = System.nanoTime();
+        long aheadNanos = startedNanos + bytes * TimeUnit.SECONDS.toNanos(1) / bytesPerSecond - calledNanos;
+        long resumeAtNanos = calledNanos
+                + Math.max(aheadNanos, Math.min((calledNanos - resumedNanos) * pauseFactor, MAX_CPU_PAUSE_NANOS));
+        for (long remainingNanos = resumeAtNanos - System.nanoTime();
+                remainingNanos > 0;
+                remainingNanos = resumeAtNanos - System.nanoTime()) {
+            LockSupport.parkNanos(remainingNanos);
             checkInterrupt();
         }
         checkInterrupt();
@@ -73,7 +76,7 @@ public final class ReadRateLimiter implements IntConsumer {
 
     private static void checkInterrupt() {
         if (Thread.currentThread().isInterrupted()) {
-            throw new Interrupted();
+            throw new ScanInterruptedException();
         }
     }
 }

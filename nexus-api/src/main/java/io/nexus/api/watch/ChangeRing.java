@@ -16,22 +16,22 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread appends, and any thread may read. The lock is held only to copy references.
  */
 final class ChangeRing {
-    static final int STEPS_MAX = 16_384;
+    static final int MAX_CHANGE_SETS = 16_384;
     private static final int ROW_BYTES = 128; // An initial estimate; most rows are smaller.
     private static final int SLOT_BYTES = 48; // The approximate object overhead of a slot.
 
-    private final long bytesMax;
-    private final int stepsMax;
+    private final long maxBytes;
+    private final int maxChangeSets;
     private Slot[] slots = {};
     private @Nullable Cursor head;
     private int count;
     private long bytes;
     private int epoch;
 
-    /** Creates an empty ring. The newest change set is always kept, even if it exceeds {@code bytesMax}. */
-    ChangeRing(long bytesMax, int stepsMax) {
-        this.bytesMax = bytesMax;
-        this.stepsMax = stepsMax;
+    /** Creates an empty ring. The newest change set is always kept, even if it exceeds {@code maxBytes}. */
+    ChangeRing(long maxBytes, int maxChangeSets) {
+        this.maxBytes = maxBytes;
+        this.maxChangeSets = maxChangeSets;
     }
 
     /** One change set. The serving thread caches its decoded form here, for all watchers. */
@@ -95,18 +95,18 @@ final class ChangeRing {
     }
 
     /** Sets the initial head to the store's position. Does nothing if the ring has a head. */
-    synchronized void open(Cursor at) {
+    synchronized void open(Cursor cursor) {
         if (head == null) {
-            head = at;
+            head = cursor;
         }
     }
 
     /** Empties the ring, because the store jumped to this position without change sets. */
-    synchronized void reset(Cursor at) {
+    synchronized void reset(Cursor cursor) {
         while (count > 0) {
             evictOldest();
         }
-        head = at;
+        head = cursor;
         epoch++;
     }
 
@@ -114,26 +114,26 @@ final class ChangeRing {
         append(Cursor.at(after), new Slot(rows));
     }
 
-    private synchronized void append(Cursor at, Slot slot) {
+    private synchronized void append(Cursor cursor, Slot slot) {
         if (head == null) {
-            head = at.atSeq(at.seq() - 1);
-        } else if (!head.sameBranch(at) || head.seq() + 1 != at.seq()) {
-            reset(at.atSeq(at.seq() - 1));
+            head = cursor.atSeq(cursor.seq() - 1);
+        } else if (!head.sameBranch(cursor) || head.seq() + 1 != cursor.seq()) {
+            reset(cursor.atSeq(cursor.seq() - 1));
         }
         if (slots.length == 0) {
-            slots = new Slot[stepsMax]; // Allocated lazily: most single-replica segments never exist.
+            slots = new Slot[maxChangeSets]; // Allocated lazily: most single-replica segments never exist.
         }
-        while (count > 0 && (count == slots.length || bytes + slot.bytes() > bytesMax)) {
+        while (count > 0 && (count == slots.length || bytes + slot.bytes() > maxBytes)) {
             evictOldest();
         }
-        slots[index(at.seq())] = slot;
-        head = at;
+        slots[index(cursor.seq())] = slot;
+        head = cursor;
         count++;
         bytes += slot.bytes();
     }
 
     /** Returns the change set with this seq, or null if it was evicted or has not arrived. */
-    synchronized @Nullable Slot at(long seq) {
+    synchronized @Nullable Slot get(long seq) {
         Cursor newest = head;
         return newest == null || seq > newest.seq() || seq <= newest.seq() - count ? null : slots[index(seq)];
     }

@@ -21,5 +21,5 @@ interface Scan extends AutoCloseable {
      * @param seq the segment's seq at the snapshot that all pages come from, or 0 if the source is not a segment
      * @param last no page follows
      */
-    record Page(List<Watched> found, long seq, boolean last) {}
+    record Page(List<Watched> values, long seq, boolean last) {}
 }

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentScan implements Scan {
     /** The limits on the rows examined for one page and, below, on the values in it. */
-    private static final int ROWS_MAX = 4_096;
+    private static final int MAX_ROWS_PER_PAGE = 4_096;
 
-    static final int PAGE_MAX = 256;
+    static final int MAX_VALUES_PER_PAGE = 256;
 
     private final SegmentStore store;
     private final WatchFilter filter;
@@ -64,12 +64,12 @@ final class SegmentScan implements Scan {
             }
             plan(rows);
         }
-        int looked = 0;
-        while (found.size() < PAGE_MAX && looked < ROWS_MAX && !ranges.isEmpty()) {
-            looked += read(rows, ranges.removeFirst(), ROWS_MAX - looked);
+        int examined = 0;
+        while (found.size() < MAX_VALUES_PER_PAGE && examined < MAX_ROWS_PER_PAGE && !ranges.isEmpty()) {
+            examined += read(rows, ranges.removeFirst(), MAX_ROWS_PER_PAGE - examined);
         }
         List<Watched> page = new ArrayList<>();
-        while (page.size() < PAGE_MAX && !found.isEmpty()) {
+        while (page.size() < MAX_VALUES_PER_PAGE && !found.isEmpty()) {
             page.add(found.removeFirst());
         }
         return new Page(page, rows.position().seq(), found.isEmpty() && ranges.isEmpty());
@@ -84,33 +84,33 @@ final class SegmentScan implements Scan {
             PoolEntry pool = PoolRow.decode(value).entry();
             pools.put(pool.instance(), pool);
         });
-        List<Selector> wanted = filter.selectors();
-        if (wanted.stream().anyMatch(Selector::pools)) {
+        List<Selector> selectors = filter.selectors();
+        if (selectors.stream().anyMatch(Selector::pools)) {
             ranges.add(all(RowKeys.allOf(RowKeys.ENTRY)));
             ranges.add(all(RowKeys.allOf(RowKeys.COUNTERS)));
         }
-        if (wanted.stream().anyMatch(selector -> selector.subtree() != null)) {
+        if (selectors.stream().anyMatch(selector -> selector.subtree() != null)) {
             CatalogueSubtrees.KINDS.forEach(kind -> ranges.add(all(CatalogueKeys.prefix(kind))));
         }
-        if (wanted.stream().anyMatch(SegmentScan::wantsEverySegment)) {
+        if (selectors.stream().anyMatch(SegmentScan::matchesAllAllocations)) {
             ranges.add(all(RowKeys.allOf(RowKeys.ALLOCATION)));
             return;
         }
         TreeSet<byte[]> prefixes = new TreeSet<>(Arrays::compareUnsigned);
-        for (Selector selector : wanted) {
+        for (Selector selector : selectors) {
             if (selector.allocations() && selector.subscriber() != null) {
-                holdings(rows, selector.subscriber(), prefixes);
+                addSubscriberKeys(rows, selector.subscriber(), prefixes);
             } else if (selector.allocations()) {
-                pools.values().forEach(pool -> ofPool(selector, pool, prefixes));
+                pools.values().forEach(pool -> addPoolKeys(selector, pool, prefixes));
             }
         }
         prefixes.stream()
-                .filter(prefix -> !covered(prefix, prefixes))
+                .filter(prefix -> !isCovered(prefix, prefixes))
                 .map(SegmentScan::all)
                 .forEach(ranges::add);
     }
 
-    private static boolean wantsEverySegment(Selector selector) {
+    private static boolean matchesAllAllocations(Selector selector) {
         return selector.allocations()
                 && selector.pool() == null
                 && selector.subscriber() == null
@@ -118,7 +118,7 @@ final class SegmentScan implements Scan {
                 && selector.address() == null;
     }
 
-    private static void holdings(StoreSnapshot rows, String subscriber, TreeSet<byte[]> prefixes) {
+    private static void addSubscriberKeys(StoreSnapshot rows, String subscriber, TreeSet<byte[]> prefixes) {
         rows.holdings(SubscriberHash.of(subscriber), (key, value) -> {
             if (RowKeys.isAllocation(key) && UnitRow.isAllocation(value)) {
                 prefixes.add(key.clone());
@@ -126,7 +126,7 @@ final class SegmentScan implements Scan {
         });
     }
 
-    private static void ofPool(Selector selector, PoolEntry pool, TreeSet<byte[]> prefixes) {
+    private static void addPoolKeys(Selector selector, PoolEntry pool, TreeSet<byte[]> prefixes) {
         boolean other =
                 (selector.pool() != null && !selector.pool().equals(pool.spec().id()))
                         || (selector.space() != null
@@ -146,7 +146,7 @@ final class SegmentScan implements Scan {
     }
 
     /** Returns true for the key of a single allocation whose whole pool is read anyway. */
-    private static boolean covered(byte[] prefix, TreeSet<byte[]> prefixes) {
+    private static boolean isCovered(byte[] prefix, TreeSet<byte[]> prefixes) {
         return RowKeys.isAllocation(prefix) && prefixes.contains(RowKeys.allocationsOf(RowKeys.instance(prefix)));
     }
 
@@ -157,35 +157,35 @@ final class SegmentScan implements Scan {
     /**
      * Reads from a range and returns the number of rows examined. The unread rest returns to the front of the queue.
      */
-    private int read(StoreSnapshot rows, Range range, int rowsMax) {
-        int[] looked = {0};
+    private int read(StoreSnapshot rows, Range range, int maxRows) {
+        int[] examined = {0};
         rows.scan(range.prefix, range.from, (key, value) -> {
-            if (looked[0] == rowsMax || found.size() >= PAGE_MAX) {
+            if (examined[0] == maxRows || found.size() >= MAX_VALUES_PER_PAGE) {
                 ranges.addFirst(new Range(range.prefix, key.clone()));
                 return false;
             }
-            looked[0]++;
-            take(key, value);
+            examined[0]++;
+            addIfMatches(key, value);
             return true;
         });
-        return looked[0];
+        return examined[0];
     }
 
     /** Returns the pool's threshold state, or null if the pool is unknown or has crossed no threshold. */
-    private @Nullable Watched level(byte[] key, byte[] value) {
+    private @Nullable Watched threshold(byte[] key, byte[] value) {
         PoolEntry pool = pools.get(RowKeys.instance(key));
-        Watched.Level level = pool == null ? null : WatchHub.level(pool, value);
-        return level == null || level.crossed() == 0 ? null : level;
+        Watched.PoolThreshold threshold = pool == null ? null : WatchHub.threshold(pool, value);
+        return threshold == null || threshold.crossed() == 0 ? null : threshold;
     }
 
-    private void take(byte[] key, byte[] value) {
+    private void addIfMatches(byte[] key, byte[] value) {
         @Nullable Watched row;
         if (RowKeys.kind(key) == RowKeys.ENTRY) {
-            row = WatchHub.entry(value);
-        } else if (WatchHub.isCatalogued(key)) {
-            row = WatchHub.catalogued(key, value);
+            row = WatchHub.poolConfig(value);
+        } else if (WatchHub.isGroupOrIsp(key)) {
+            row = WatchHub.groupOrIsp(key, value);
         } else if (RowKeys.kind(key) == RowKeys.COUNTERS) {
-            row = level(key, value);
+            row = threshold(key, value);
         } else if (!UnitRow.isAllocation(value)) {
             return; // The unit is no longer allocated.
         } else {
@@ -193,9 +193,9 @@ final class SegmentScan implements Scan {
             if (pool == null) {
                 throw new IllegalStateException("An allocation row has no pool row in its segment.");
             }
-            row = WatchHub.held(pool, key, value);
+            row = WatchHub.allocation(pool, key, value);
         }
-        if (row != null && filter.wants(row)) {
+        if (row != null && filter.matches(row)) {
             found.add(row);
         }
     }

@@ -55,53 +55,53 @@ record Selector(
         return new Selector(false, false, null, null, null, null, name, path);
     }
 
-    Selector at(@Nullable String addressSpace, Prefix exact) {
+    Selector withAddress(@Nullable String addressSpace, Prefix exact) {
         return new Selector(allocations, pools, pool, subscriber, addressSpace, exact, subtree, path);
     }
 
     /**
-     * Returns the most selective index key that every matching value has (see {@link Facet#of(Watched)}). An IPv6
+     * Returns the most selective index key that every matching value has (see {@link IndexKey#of(Watched)}). An IPv6
      * address is no index key, because it may lie inside an allocated prefix.
      */
-    Facet facet() {
+    IndexKey indexKey() {
         Prefix exact = address;
         if (subtree != null) {
-            return new Facet(Facet.Kind.SUBTREE, subtree);
+            return new IndexKey(IndexKey.Kind.SUBTREE, subtree);
         } else if (subscriber != null) {
-            return new Facet(Facet.Kind.SUBSCRIBER, subscriber);
+            return new IndexKey(IndexKey.Kind.SUBSCRIBER, subscriber);
         } else if (exact != null && exact.family() == Family.IPV4) {
-            return new Facet(Facet.Kind.ADDRESS, exact.address());
+            return new IndexKey(IndexKey.Kind.ADDRESS, exact.address());
         } else if (pool != null) {
-            return new Facet(Facet.Kind.POOL, pool);
+            return new IndexKey(IndexKey.Kind.POOL, pool);
         }
-        return Facet.ANY;
+        return IndexKey.ANY;
     }
 
-    boolean wants(Watched value) {
-        if (value instanceof Watched.Held held) {
-            return allocations && wants(held.holding().allocation());
-        } else if (value instanceof Watched.Configured configured) {
-            return wants(configured.pool(), "config");
-        } else if (value instanceof Watched.Level level) {
-            return wants(level.pool(), "threshold");
+    boolean matches(Watched value) {
+        if (value instanceof Watched.Allocated allocated) {
+            return allocations && matches(allocated.view().allocation());
+        } else if (value instanceof Watched.PoolConfig configured) {
+            return matches(configured.pool(), "config");
+        } else if (value instanceof Watched.PoolThreshold threshold) {
+            return matches(threshold.pool(), "threshold");
         }
-        return subtree != null && wants(value.path());
+        return subtree != null && matches(value.path());
     }
 
     /** Matches a key whose first element is the subtree's name. */
-    private boolean wants(List<String> key) {
+    private boolean matches(List<String> key) {
         int last = 1 + path.size();
         return key.get(0).equals(subtree)
                 && key.size() >= last
                 && key.subList(1, last).equals(path);
     }
 
-    private boolean wants(PoolEntry of, String leaf) {
+    private boolean matches(PoolEntry entry, String leaf) {
         boolean isLeaf = path.isEmpty() || path.get(0).equals(leaf);
-        return pools && isLeaf && (pool == null || pool.equals(of.spec().id()));
+        return pools && isLeaf && (pool == null || pool.equals(entry.spec().id()));
     }
 
-    private boolean wants(Allocation allocation) {
+    private boolean matches(Allocation allocation) {
         return (pool == null || pool.equals(allocation.poolId()))
                 && (subscriber == null || subscriber.equals(allocation.owner().subscriber()))
                 && (space == null || space.equals(allocation.space()))

@@ -5,22 +5,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The change of one key.
  *
- * @param now the new value, or null if the key was removed
+ * @param after the new value, or null if the key was removed
  * @param before the old value if the key was removed or now has another holder; null if there was none or it is unknown
  */
 public record WatchChange(
-        String key, @Nullable Watched now, @Nullable Watched before) {
-    static WatchChange of(@Nullable Watched now, @Nullable Watched before) {
-        Watched any = now != null ? now : before;
+        String key, @Nullable Watched after, @Nullable Watched before) {
+    static WatchChange of(@Nullable Watched after, @Nullable Watched before) {
+        Watched any = after != null ? after : before;
         if (any == null) {
             throw new IllegalArgumentException("A change needs an old or a new value.");
         }
-        return new WatchChange(any.key(), now, before);
+        return new WatchChange(any.key(), after, before);
     }
 
     /** Returns the pool instance of the changed value; see {@link Watched#instance}. */
     public int instance() {
-        Watched any = now != null ? now : before;
+        Watched any = after != null ? after : before;
         return any == null ? 0 : any.instance();
     }
 
@@ -30,11 +30,11 @@ public record WatchChange(
      */
     @Nullable
     WatchChange seenBy(WatchFilter filter) {
-        Watched current = now;
-        Watched past = before;
-        if (current != null && filter.wants(current)) {
+        Watched current = after;
+        Watched previous = before;
+        if (current != null && filter.matches(current)) {
             return this;
         }
-        return past != null && filter.wants(past) ? new WatchChange(key, null, past) : null;
+        return previous != null && filter.matches(previous) ? new WatchChange(key, null, previous) : null;
     }
 }

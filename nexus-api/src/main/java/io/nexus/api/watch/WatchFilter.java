@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The filter of one watch. A value matches if any of the selectors matches it. */
 record WatchFilter(List<Selector> selectors) {
-    static final int NAMES_MAX = 1_000;
+    static final int MAX_NAMES = 1_000;
     private static final String PREFIXES = "prefixes";
     /** The subtree with the subscribers' records. */
     private static final String SUBSCRIBERS = "subscribers";
@@ -36,17 +36,17 @@ record WatchFilter(List<Selector> selectors) {
         int names = request.pools().size()
                 + request.subscribers().size()
                 + request.prefixes().size();
-        if (names > NAMES_MAX) {
-            throw wrong(
-                    PREFIXES, "A watch may name at most " + NAMES_MAX + " pools, subscribers and prefixes in total.");
+        if (names > MAX_NAMES) {
+            throw invalidField(
+                    PREFIXES, "A watch may name at most " + MAX_NAMES + " pools, subscribers and prefixes in total.");
         }
         List<Selector> selectors = new ArrayList<>();
         for (String pool : request.pools()) {
-            reject("pools", Ids.poolProblem(pool));
+            rejectIfInvalid("pools", Ids.poolProblem(pool));
             selectors.add(Selector.pool(pool));
         }
         for (String subscriber : request.subscribers()) {
-            reject("subscribers", Ids.subscriberProblem(subscriber));
+            rejectIfInvalid("subscribers", Ids.subscriberProblem(subscriber));
             selectors.add(Selector.allocations(null, subscriber));
             if (subtrees.contains(SUBSCRIBERS)) {
                 selectors.add(Selector.subtree(SUBSCRIBERS, List.of(Ids.subscriber(subscriber))));
@@ -58,9 +58,9 @@ record WatchFilter(List<Selector> selectors) {
         return new WatchFilter(selectors.isEmpty() ? List.of(Selector.EVERYTHING) : selectors);
     }
 
-    boolean wants(Watched value) {
+    boolean matches(Watched value) {
         for (Selector selector : selectors) {
-            if (selector.wants(value)) {
+            if (selector.matches(value)) {
                 return true;
             }
         }
@@ -79,7 +79,7 @@ record WatchFilter(List<Selector> selectors) {
      * Returns a hash for resume tokens. It is the same for the same filter on every node, and rarely for another
      * filter.
      */
-    int fold() {
+    int hash() {
         return selectors.stream().map(Selector::toString).sorted().toList().hashCode();
     }
 
@@ -90,11 +90,11 @@ record WatchFilter(List<Selector> selectors) {
                     .forEach(name -> all.add(Selector.subtree(name, List.of())));
             return all;
         }
-        List<String> below = path.subList(1, path.size());
+        List<String> rest = path.subList(1, path.size());
         return List.of(
                 switch (path.get(0)) {
-                    case "pools" -> pools(below, text);
-                    case "allocations" -> allocations(below, text);
+                    case "pools" -> pools(rest, text);
+                    case "allocations" -> allocations(rest, text);
                     default -> {
                         if (!subtrees.contains(path.get(0)) && !CatalogueSubtrees.NAMES.contains(path.get(0))) {
                             throw unwatchable(text);
@@ -103,8 +103,8 @@ record WatchFilter(List<Selector> selectors) {
                         yield Selector.subtree(
                                 path.get(0),
                                 isOfSubscribers
-                                        ? below.stream().map(Ids::subscriber).toList()
-                                        : below);
+                                        ? rest.stream().map(Ids::subscriber).toList()
+                                        : rest);
                     }
                 });
     }
@@ -128,38 +128,39 @@ record WatchFilter(List<Selector> selectors) {
         String index = path.isEmpty() ? "by-pool" : path.get(0);
         String first = path.size() > 1 ? path.get(1) : null;
         return switch (index) {
-            case "by-pool" -> at(Selector.allocations(first, null), path, 2, text);
+            case "by-pool" -> withAddressAt(Selector.allocations(first, null), path, 2, text);
             case "by-subscriber" ->
-                at(Selector.allocations(path.size() > 2 ? path.get(2) : null, first), path, 3, text);
-            case "by-ip" -> at(Selector.space(PoolSpec.DEFAULT_SPACE), path, 1, text);
-            case "by-space" -> at(first == null ? Selector.ALL_ALLOCATIONS : Selector.space(first), path, 2, text);
+                withAddressAt(Selector.allocations(path.size() > 2 ? path.get(2) : null, first), path, 3, text);
+            case "by-ip" -> withAddressAt(Selector.space(PoolSpec.DEFAULT_SPACE), path, 1, text);
+            case "by-space" ->
+                withAddressAt(first == null ? Selector.ALL_ALLOCATIONS : Selector.space(first), path, 2, text);
             default -> throw unwatchable(text);
         };
     }
 
     /** Restricts the selector to the address at the given index of the path, if the path is that long. */
-    private static Selector at(Selector selector, List<String> path, int at, String text) {
-        if (path.size() <= at) {
+    private static Selector withAddressAt(Selector selector, List<String> path, int addressIndex, String text) {
+        if (path.size() <= addressIndex) {
             return selector;
         }
-        Parsed<Prefix> address = AddressText.parseAddress(path.get(at));
-        if (path.size() > at + 1 || !address.isOk()) {
-            throw wrong(PREFIXES, "The key " + text + " does not end with an address.");
+        Parsed<Prefix> address = AddressText.parseAddress(path.get(addressIndex));
+        if (path.size() > addressIndex + 1 || !address.isOk()) {
+            throw invalidField(PREFIXES, "The key " + text + " does not end with an address.");
         }
-        return selector.at(selector.space(), address.get());
+        return selector.withAddress(selector.space(), address.get());
     }
 
     private static ProblemException unwatchable(String text) {
-        return wrong(PREFIXES, "Nothing can be watched at " + text + ".");
+        return invalidField(PREFIXES, "Nothing can be watched at " + text + ".");
     }
 
-    private static void reject(String field, @Nullable String problem) {
+    private static void rejectIfInvalid(String field, @Nullable String problem) {
         if (problem != null) {
-            throw wrong(field, problem);
+            throw invalidField(field, problem);
         }
     }
 
-    private static ProblemException wrong(String field, String message) {
+    private static ProblemException invalidField(String field, String message) {
         return Problem.field(field, "%s", message).exception();
     }
 }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchHub implements CommitListener, FeedListener {
     /** The number of decoded changes that are cached, over all segments. */
-    private static final int DECODED_MAX = 16_384;
+    private static final int MAX_DECODED_CHANGES = 16_384;
 
     private final NodeStore store;
     private final PoolDirectory pools;
@@ -48,7 +48,7 @@ public final class WatchHub implements CommitListener, FeedListener {
     private final AtomicReferenceArray<@Nullable Committed> committed;
     private final Deque<ChangeRing.Slot> decoded = new ArrayDeque<>();
     private int decodedChanges;
-    private volatile Runnable wake = () -> {};
+    private volatile Runnable wakeCallback = () -> {};
 
     private record Committed(Position after, List<RowUpdate> rows) {}
 
@@ -61,16 +61,16 @@ public final class WatchHub implements CommitListener, FeedListener {
      *     gets one more share.
      */
     public WatchHub(int streams, NodeStore store, PoolDirectory pools, long windowBytes) {
-        this(streams, store, pools, windowBytes, ChangeRing.STEPS_MAX);
+        this(streams, store, pools, windowBytes, ChangeRing.MAX_CHANGE_SETS);
     }
 
-    WatchHub(int streams, NodeStore store, PoolDirectory pools, long windowBytes, int ringSteps) {
+    WatchHub(int streams, NodeStore store, PoolDirectory pools, long windowBytes, int maxChangeSets) {
         this.store = store;
         this.pools = pools;
-        int most = ClusterPlan.streamsMax(streams - 1);
-        this.committed = new AtomicReferenceArray<>(most);
-        for (int i = 0; i < most; i++) {
-            rings.add(new ChangeRing(windowBytes / streams, ringSteps));
+        int maxStreams = ClusterPlan.streamsMax(streams - 1);
+        this.committed = new AtomicReferenceArray<>(maxStreams);
+        for (int i = 0; i < maxStreams; i++) {
+            rings.add(new ChangeRing(windowBytes / streams, maxChangeSets));
         }
     }
 
@@ -91,24 +91,24 @@ public final class WatchHub implements CommitListener, FeedListener {
     ChangeRing ring(int stream) {
         ChangeRing ring = rings.get(stream);
         if (ring.view().head() == null) {
-            Position here = store.segment(stream).position();
-            if (here != null) {
-                ring.open(Cursor.at(here));
+            Position localPosition = store.segment(stream).position();
+            if (localPosition != null) {
+                ring.open(Cursor.at(localPosition));
             }
         }
         return ring;
     }
 
     /** Sets the callback that runs after each change, on the writer's thread. */
-    void wake(Runnable reader) {
-        wake = reader;
+    void setWakeCallback(Runnable callback) {
+        wakeCallback = callback;
     }
 
     @Override
     public void onCommit(Position after, List<RowUpdate> updates) {
         List<RowUpdate> kept = new ArrayList<>();
         for (RowUpdate update : updates) {
-            if (watchable(update)) {
+            if (isWatchable(update)) {
                 kept.add(update);
             }
         }
@@ -119,16 +119,16 @@ public final class WatchHub implements CommitListener, FeedListener {
      * Returns true for the updates that watchers see. An update between unallocated states, such as on hold or
      * quarantined, is not among them.
      */
-    private static boolean watchable(RowUpdate update) {
+    private static boolean isWatchable(RowUpdate update) {
         byte kind = RowKeys.kind(update.key());
         return kind == RowKeys.ENTRY
-                || isCatalogued(update.key())
+                || isGroupOrIsp(update.key())
                 || (kind == RowKeys.COUNTERS && crossed(update.before()) != crossed(update.after()))
                 || (kind == RowKeys.ALLOCATION && (isAllocation(update.before()) || isAllocation(update.after())));
     }
 
     /** Returns true for the row of a pool group or an ISP. */
-    static boolean isCatalogued(byte[] key) {
+    static boolean isGroupOrIsp(byte[] key) {
         return CatalogueSubtrees.KINDS.contains(CatalogueKeys.kind(key));
     }
 
@@ -142,14 +142,14 @@ public final class WatchHub implements CommitListener, FeedListener {
 
     @Override
     public void onStep(Step step) {
-        Committed known = committed.getAndSet(step.stream(), null);
-        if (known != null && known.after.seq() == step.seq()) {
-            rings.get(step.stream()).append(known.after, known.rows);
+        Committed commit = committed.getAndSet(step.stream(), null);
+        if (commit != null && commit.after.seq() == step.seq()) {
+            rings.get(step.stream()).append(commit.after, commit.rows);
         } else {
             // The commit preceded this hub's registration, so watchers must read the segment again.
             rings.get(step.stream()).reset(Cursor.at(step.after()));
         }
-        wake.run();
+        wakeCallback.run();
     }
 
     @Override
@@ -157,7 +157,7 @@ public final class WatchHub implements CommitListener, FeedListener {
         Position position = store.segment(segment).position();
         if (position != null) {
             rings.get(segment).reset(Cursor.at(position));
-            wake.run();
+            wakeCallback.run();
         }
     }
 
@@ -173,7 +173,7 @@ public final class WatchHub implements CommitListener, FeedListener {
                 changes.add(change(row));
             }
             slot.decoded = changes;
-            keep(slot, changes.size());
+            cache(slot, changes.size());
         }
         return changes;
     }
@@ -182,10 +182,10 @@ public final class WatchHub implements CommitListener, FeedListener {
      * Caches the most recently decoded change sets, which several watchers usually need. Older ones can be decoded
      * again.
      */
-    private void keep(ChangeRing.Slot slot, int changes) {
+    private void cache(ChangeRing.Slot slot, int changes) {
         decoded.addLast(slot);
         decodedChanges += changes;
-        while (decodedChanges > DECODED_MAX && decoded.size() > 1) {
+        while (decodedChanges > MAX_DECODED_CHANGES && decoded.size() > 1) {
             ChangeRing.Slot oldest = decoded.removeFirst();
             List<WatchChange> dropped = oldest.decoded;
             oldest.decoded = null;
@@ -198,47 +198,47 @@ public final class WatchHub implements CommitListener, FeedListener {
         byte[] after = row.after();
         if (RowKeys.kind(row.key()) == RowKeys.ENTRY) {
             return WatchChange.of(
-                    after == null ? null : entry(after), after != null || before == null ? null : entry(before));
+                    after == null ? null : poolConfig(after),
+                    after != null || before == null ? null : poolConfig(before));
         }
-        if (isCatalogued(row.key())) {
+        if (isGroupOrIsp(row.key())) {
             return WatchChange.of(
-                    after == null ? null : catalogued(row.key(), after),
-                    after != null || before == null ? null : catalogued(row.key(), before));
+                    after == null ? null : groupOrIsp(row.key(), after),
+                    after != null || before == null ? null : groupOrIsp(row.key(), before));
         }
         if (RowKeys.kind(row.key()) == RowKeys.COUNTERS) {
             PoolEntry pool = pool(row.key());
             return WatchChange.of(
-                    level(pool, after == null ? before : after), before == null ? null : level(pool, before));
+                    threshold(pool, after == null ? before : after), before == null ? null : threshold(pool, before));
         }
-        Watched.Held now = held(row.key(), after);
-        Watched.Held past = held(row.key(), before);
-        boolean same = now != null && past != null && sameHolding(now, past);
-        return WatchChange.of(now, same ? null : past);
+        Watched.Allocated current = allocation(row.key(), after);
+        Watched.Allocated previous = allocation(row.key(), before);
+        boolean same = current != null && previous != null && sameAllocation(current, previous);
+        return WatchChange.of(current, same ? null : previous);
     }
 
-    private static boolean sameHolding(Watched.Held a, Watched.Held b) {
-        return a.holding().allocation().causalLength()
-                == b.holding().allocation().causalLength();
+    private static boolean sameAllocation(Watched.Allocated a, Watched.Allocated b) {
+        return a.view().allocation().causalLength() == b.view().allocation().causalLength();
     }
 
-    static Watched.Configured entry(byte[] value) {
-        return new Watched.Configured(PoolEntryCodec.decode(ByteBuffer.wrap(value)));
+    static Watched.PoolConfig poolConfig(byte[] value) {
+        return new Watched.PoolConfig(PoolEntryCodec.decode(ByteBuffer.wrap(value)));
     }
 
-    static Watched catalogued(byte[] key, byte[] value) {
+    static Watched groupOrIsp(byte[] key, byte[] value) {
         if (CatalogueKeys.kind(key) == CatalogueKeys.GROUP) {
-            return new Watched.Grouped(GroupEntryCodec.decode(ByteBuffer.wrap(value)));
+            return new Watched.PoolGroup(GroupEntryCodec.decode(ByteBuffer.wrap(value)));
         }
-        CatalogueSubtrees.Shown isp = CatalogueSubtrees.isp(value);
-        return new Watched.Plain(isp.key().toString(), isp.json());
+        CatalogueSubtrees.KeyValue isp = CatalogueSubtrees.isp(value);
+        return new Watched.Json(isp.key().toString(), isp.json());
     }
 
     /** Returns the allocation in a row, or null if the unit is not allocated. */
-    private Watched.@Nullable Held held(byte[] key, byte @Nullable [] value) {
+    private Watched.@Nullable Allocated allocation(byte[] key, byte @Nullable [] value) {
         if (value == null || !UnitRow.isAllocation(value)) {
             return null;
         }
-        return held(pool(key), key, value);
+        return allocation(pool(key), key, value);
     }
 
     private PoolEntry pool(byte[] key) {
@@ -251,18 +251,18 @@ public final class WatchHub implements CommitListener, FeedListener {
     }
 
     /** Returns the threshold state in a counters row, or null if there is no row. */
-    static Watched.@Nullable Level level(PoolEntry pool, byte @Nullable [] value) {
+    static Watched.@Nullable PoolThreshold threshold(PoolEntry pool, byte @Nullable [] value) {
         if (value == null) {
             return null;
         }
         CountersRow row = CountersRow.decode(value);
-        return new Watched.Level(pool, row.crossed(), row.allocated(), row.size());
+        return new Watched.PoolThreshold(pool, row.crossed(), row.allocated(), row.size());
     }
 
-    static Watched.Held held(PoolEntry pool, byte[] key, byte[] value) {
+    static Watched.Allocated allocation(PoolEntry pool, byte[] key, byte[] value) {
         AllocationRow row = AllocationRow.decode(value);
         Allocation allocation = row.toAllocation(pool, RowKeys.unit(key));
-        return new Watched.Held(
+        return new Watched.Allocated(
                 new AllocationView(allocation, pool),
                 AddressConflict.of(allocation.prefix(), row.owner().subscriber(), row.attachment(), row.usage()));
     }

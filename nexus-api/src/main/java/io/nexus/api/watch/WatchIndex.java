@@ -9,20 +9,20 @@ import java.util.Set;
 
 /** Finds the watchers that may match a change without examining the others. Serving thread only. */
 final class WatchIndex {
-    private final Map<Facet, Set<WatchSession>> sessions = new HashMap<>();
+    private final Map<IndexKey, Set<WatchSession>> sessions = new HashMap<>();
 
     void add(WatchSession session) {
         for (Selector selector : session.filter.selectors()) {
-            sessions.computeIfAbsent(selector.facet(), facet -> new LinkedHashSet<>())
+            sessions.computeIfAbsent(selector.indexKey(), key -> new LinkedHashSet<>())
                     .add(session);
         }
     }
 
     void remove(WatchSession session) {
         for (Selector selector : session.filter.selectors()) {
-            Set<WatchSession> found = sessions.get(selector.facet());
+            Set<WatchSession> found = sessions.get(selector.indexKey());
             if (found != null && found.remove(session) && found.isEmpty()) {
-                sessions.remove(selector.facet());
+                sessions.remove(selector.indexKey());
             }
         }
     }
@@ -31,17 +31,17 @@ final class WatchIndex {
     Set<WatchSession> interestedIn(List<WatchChange> changes) {
         Set<WatchSession> interested = new LinkedHashSet<>();
         for (WatchChange change : changes) {
-            List<Facet> facets = new ArrayList<>();
-            Watched now = change.now();
+            List<IndexKey> keys = new ArrayList<>();
+            Watched after = change.after();
             Watched before = change.before();
-            if (now != null) {
-                facets.addAll(Facet.of(now));
+            if (after != null) {
+                keys.addAll(IndexKey.of(after));
             }
             if (before != null) {
-                facets.addAll(Facet.of(before));
+                keys.addAll(IndexKey.of(before));
             }
-            for (Facet facet : facets) {
-                Set<WatchSession> found = sessions.get(facet);
+            for (IndexKey key : keys) {
+                Set<WatchSession> found = sessions.get(key);
                 if (found != null) {
                     interested.addAll(found);
                 }

@@ -38,54 +38,59 @@ import org.slf4j.LoggerFactory;
 final class WatchLoop {
     private static final Logger LOG = LoggerFactory.getLogger(WatchLoop.class);
     private static final int BULK_THREADS = 2;
-    private static final int BULK_WAITING_MAX = 100_000; // Each watcher queues at most one read.
+    private static final int MAX_QUEUED_READS = 100_000; // Each watcher queues at most one read.
     private static final long TICK_MILLIS = 500;
-    private static final long CLOSE_SECONDS = 5;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final WatchHub hub;
     private final ClusterView cluster;
-    private final List<Subtree> plugged;
+    private final List<Subtree> subtrees;
     private final WatchMetrics metrics;
-    private final Consumer<String> left;
+    private final Consumer<String> watcherEndedListener;
     private final WatchIndex index = new WatchIndex();
     private final Set<WatchSession> sessions = new LinkedHashSet<>();
     /** One dispatch cursor per segment. The serving thread adds those of segments that are created later. */
-    private final List<Lane> lanes = new CopyOnWriteArrayList<>();
+    private final List<DispatchCursor> dispatchCursors = new CopyOnWriteArrayList<>();
 
-    private final AtomicBoolean dispatching = new AtomicBoolean();
-    private final AtomicBoolean waking = new AtomicBoolean();
+    private final AtomicBoolean dispatchScheduled = new AtomicBoolean();
+    private final AtomicBoolean wakeScheduled = new AtomicBoolean();
     private final ScheduledThreadPoolExecutor serving =
             Threads.named("watch-serve").scheduler();
     private final ThreadPoolExecutor bulk =
-            Threads.named("watch-bulk").fixedPool(BULK_THREADS, new LinkedBlockingQueue<>(BULK_WAITING_MAX));
+            Threads.named("watch-bulk").fixedPool(BULK_THREADS, new LinkedBlockingQueue<>(MAX_QUEUED_READS));
 
     private volatile long lag;
     /** False while there are no watchers, so that writer threads need not wake the serving thread. */
-    private volatile boolean watched;
+    private volatile boolean hasWatchers;
     /** The reason for rejecting new watchers, once the loop is draining. */
-    private @Nullable Problem ended;
+    private @Nullable Problem drainReason;
 
     /**
      * Creates the loop without starting it.
      *
-     * @param plugged the subtrees that can be watched besides the segments
-     * @param left called with the transport name of each watcher that has ended
+     * @param subtrees the subtrees that can be watched besides the segments
+     * @param watcherEndedListener called with the transport name of each watcher that has ended
      */
-    WatchLoop(WatchHub hub, ClusterView cluster, List<Subtree> plugged, WatchMetrics metrics, Consumer<String> left) {
+    WatchLoop(
+            WatchHub hub,
+            ClusterView cluster,
+            List<Subtree> subtrees,
+            WatchMetrics metrics,
+            Consumer<String> watcherEndedListener) {
         this.hub = hub;
         this.cluster = cluster;
-        this.plugged = plugged;
+        this.subtrees = subtrees;
         this.metrics = metrics;
-        this.left = left;
+        this.watcherEndedListener = watcherEndedListener;
         bulk.allowCoreThreadTimeOut(true);
     }
 
     /** Starts dispatching changes. The store must be open. */
     void start() {
-        addLanes();
-        hub.wake(() -> {
-            if (watched) {
-                once(dispatching, this::dispatch);
+        addDispatchCursors();
+        hub.setWakeCallback(() -> {
+            if (hasWatchers) {
+                scheduleOnce(dispatchScheduled, this::dispatch);
             }
         });
         ScheduledFuture<?> unused =
@@ -103,35 +108,42 @@ final class WatchLoop {
     /* --------------- any thread --------------- */
 
     Watches.Watch open(
-            WatchSession.Setup setup, @Nullable WatchToken token, WatchSink sink, Map<Subtree, ChangeSource> followed) {
-        List<SegmentTail> tails = new ArrayList<>();
-        lanes.forEach(lane -> tails.add(new SegmentTail(lane, hub, setup.filter())));
-        List<SourceTail> sources = new ArrayList<>();
-        followed.forEach((subtree, source) -> {
+            WatchSession.Setup setup,
+            @Nullable WatchToken token,
+            WatchSink sink,
+            Map<Subtree, ChangeSource> changeSources) {
+        List<SegmentWatchCursor> segmentCursors = new ArrayList<>();
+        dispatchCursors.forEach(
+                dispatchCursor -> segmentCursors.add(new SegmentWatchCursor(dispatchCursor, hub, setup.filter())));
+        List<SubtreeWatchCursor> subtreeCursors = new ArrayList<>();
+        changeSources.forEach((subtree, source) -> {
             List<List<String>> paths = setup.filter().pathsOf(subtree.name());
             if (!paths.isEmpty()) {
-                sources.add(new SourceTail(subtree, source, paths, System::nanoTime));
+                subtreeCursors.add(new SubtreeWatchCursor(subtree, source, paths, System::nanoTime));
             }
         });
-        WatchSession session = new WatchSession(setup, sink, this, tails, sources);
+        WatchSession session = new WatchSession(setup, sink, this, segmentCursors, subtreeCursors);
         onServing(() -> {
-            Problem over = ended;
-            if (over != null) {
-                session.end(over);
+            Problem rejection = drainReason;
+            if (rejection != null) {
+                session.end(rejection);
                 return;
             }
-            watched = true; // Set before dispatching, so that any later change wakes this thread.
+            hasWatchers = true; // Set before dispatching, so that any later change wakes this thread.
             dispatch();
-            lanes.stream().skip(tails.size()).forEach(lane -> session.add(new SegmentTail(lane, hub, setup.filter())));
+            dispatchCursors.stream()
+                    .skip(segmentCursors.size())
+                    .forEach(
+                            dispatchCursor -> session.add(new SegmentWatchCursor(dispatchCursor, hub, setup.filter())));
             sessions.add(session);
             index.add(session);
             session.begin(token);
         });
-        AtomicBoolean pumping = new AtomicBoolean();
+        AtomicBoolean flushScheduled = new AtomicBoolean();
         return new Watches.Watch() {
             @Override
             public void ready() {
-                once(pumping, session::pump);
+                scheduleOnce(flushScheduled, session::flush);
             }
 
             @Override
@@ -141,26 +153,26 @@ final class WatchLoop {
         };
     }
 
-    void sourcesWoken() {
-        once(waking, () -> List.copyOf(sessions).forEach(WatchSession::sourcesWoken));
+    void wakeSubtreeCursors() {
+        scheduleOnce(wakeScheduled, () -> List.copyOf(sessions).forEach(WatchSession::wakeSubtreeCursors));
     }
 
-    void endAll(Problem why) {
+    void endAll(Problem reason) {
         onServing(() -> {
-            ended = why;
-            List.copyOf(sessions).forEach(session -> session.end(why));
+            drainReason = reason;
+            List.copyOf(sessions).forEach(session -> session.end(reason));
         });
     }
 
     void close() {
         serving.shutdown();
         bulk.shutdownNow();
-        Threads.awaitTermination(serving, CLOSE_SECONDS, "watch-serve");
-        Threads.awaitTermination(bulk, CLOSE_SECONDS, "watch-bulk");
+        Threads.awaitTermination(serving, CLOSE_TIMEOUT_SECONDS, "watch-serve");
+        Threads.awaitTermination(bulk, CLOSE_TIMEOUT_SECONDS, "watch-bulk");
     }
 
     /** Schedules the task on the serving thread, unless it is already scheduled and has not started. */
-    private void once(AtomicBoolean scheduled, Runnable task) {
+    private void scheduleOnce(AtomicBoolean scheduled, Runnable task) {
         if (scheduled.compareAndSet(false, true)) {
             onServing(() -> {
                 scheduled.set(false);
@@ -186,62 +198,63 @@ final class WatchLoop {
     /* --------------- serving thread --------------- */
 
     private void dispatch() {
-        for (Lane lane : addLanes()) {
+        for (DispatchCursor dispatchCursor : addDispatchCursors()) {
             List.copyOf(sessions)
-                    .forEach(session -> session.addFromItsBeginning(new SegmentTail(lane, hub, session.filter)));
+                    .forEach(session ->
+                            session.addNewSegment(new SegmentWatchCursor(dispatchCursor, hub, session.filter)));
         }
         Set<WatchSession> marked = new LinkedHashSet<>();
-        for (Lane lane : lanes) {
-            ChangeRing ring = hub.ring(lane.stream);
+        for (DispatchCursor dispatchCursor : dispatchCursors) {
+            ChangeRing ring = hub.ring(dispatchCursor.stream);
             ChangeRing.View view = ring.view();
-            Cause jumped = lane.jumped(view);
-            if (jumped != null) {
+            Cause gap = dispatchCursor.detectGap(view);
+            if (gap != null) {
                 marked.addAll(sessions);
-                List.copyOf(sessions).forEach(session -> session.jumped(lane.stream, jumped));
+                List.copyOf(sessions).forEach(session -> session.onGap(dispatchCursor.stream, gap));
             }
             Cursor head = view.head();
             if (head != null && sessions.isEmpty()) {
-                lane.dispatched = head.seq();
+                dispatchCursor.dispatchedSeq = head.seq();
             } else if (head != null) {
-                advance(lane, head.seq(), marked);
+                advance(dispatchCursor, head.seq(), marked);
             }
         }
-        marked.forEach(WatchSession::pump);
+        marked.forEach(WatchSession::flush);
     }
 
     /** Adds and returns dispatch cursors for the segments created since the last call. */
-    private List<Lane> addLanes() {
-        List<Lane> added = new ArrayList<>();
-        for (int stream = lanes.size(); stream < cluster.plan().groupCount(); stream++) {
-            Lane lane = new Lane(stream, hub.ring(stream));
-            Cause unused = lane.jumped(lane.ring.view()); // No watcher has read the segment yet.
-            lanes.add(lane);
-            added.add(lane);
+    private List<DispatchCursor> addDispatchCursors() {
+        List<DispatchCursor> added = new ArrayList<>();
+        for (int stream = dispatchCursors.size(); stream < cluster.plan().groupCount(); stream++) {
+            DispatchCursor dispatchCursor = new DispatchCursor(stream, hub.ring(stream));
+            Cause unused = dispatchCursor.detectGap(dispatchCursor.ring.view()); // No watcher has read the segment yet.
+            dispatchCursors.add(dispatchCursor);
+            added.add(dispatchCursor);
         }
         return added;
     }
 
-    private void advance(Lane lane, long to, Set<WatchSession> marked) {
-        while (lane.dispatched < to) {
-            long seq = lane.dispatched + 1;
-            ChangeRing.Slot step = lane.ring.at(seq);
-            if (step == null) {
+    private void advance(DispatchCursor dispatchCursor, long to, Set<WatchSession> marked) {
+        while (dispatchCursor.dispatchedSeq < to) {
+            long seq = dispatchCursor.dispatchedSeq + 1;
+            ChangeRing.Slot slot = dispatchCursor.ring.get(seq);
+            if (slot == null) {
                 return; // It was evicted. The next dispatch detects the gap.
             }
             try {
-                for (WatchSession session : index.interestedIn(hub.decode(step))) {
-                    session.mark(lane.stream, seq);
+                for (WatchSession session : index.interestedIn(hub.decode(slot))) {
+                    session.addMatch(dispatchCursor.stream, seq);
                     marked.add(session);
                 }
             } catch (RuntimeException e) {
                 LOG.atError()
-                        .addKeyValue("stream", lane.stream)
+                        .addKeyValue("stream", dispatchCursor.stream)
                         .addKeyValue("seq", seq)
                         .setCause(e)
                         .log("Cannot decode a change set for watchers; they must read the segment again");
-                List.copyOf(sessions).forEach(session -> session.jumped(lane.stream, Cause.REPLACED));
+                List.copyOf(sessions).forEach(session -> session.onGap(dispatchCursor.stream, Cause.REPLACED));
             }
-            lane.dispatched = seq;
+            dispatchCursor.dispatchedSeq = seq;
         }
     }
 
@@ -249,27 +262,27 @@ final class WatchLoop {
         try {
             dispatch();
             long now = System.nanoTime();
-            long most = 0;
+            long maxLag = 0;
             for (WatchSession session : List.copyOf(sessions)) {
                 session.tick(now);
-                most = Math.max(most, session.lag());
+                maxLag = Math.max(maxLag, session.lag());
             }
-            lag = most;
+            lag = maxLag;
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("Periodic watch check failed");
         }
     }
 
     /** Queues the watcher's next send behind the other tasks, for fairness. */
-    void later(WatchSession session) {
-        onServing(session::pump);
+    void scheduleFlush(WatchSession session) {
+        onServing(session::flush);
     }
 
-    void fetch(WatchSession session, WatchPart part, Scan scan) {
+    void readPage(WatchSession session, WatchCursor cursor, Scan scan) {
         try {
             bulk.execute(() -> {
                 Scan.Page page = read(scan);
-                onServing(() -> session.fetched(part, scan, page));
+                onServing(() -> session.onPageRead(cursor, scan, page));
             });
         } catch (RejectedExecutionException e) {
             LOG.atDebug().log("Dropped a watcher's snapshot read because the node is stopping");
@@ -285,28 +298,28 @@ final class WatchLoop {
         }
     }
 
-    void broken(WatchSession session, RuntimeException cause) {
+    void failSession(WatchSession session, RuntimeException cause) {
         LOG.atError().setCause(cause).log("Dropped a watcher after an unexpected failure");
         session.end(Problem.of(
                 Reason.INVARIANT_BROKEN, "The watch failed with an internal error. See this node's log for details."));
     }
 
-    void forget(WatchSession session) {
+    void remove(WatchSession session) {
         if (sessions.remove(session)) {
             index.remove(session);
-            watched = !sessions.isEmpty();
+            hasWatchers = !sessions.isEmpty();
         }
-        left.accept(session.transport);
+        watcherEndedListener.accept(session.transport);
     }
 
     /** Returns the highest staleness of the replicas that the filter reads, or -1 if any of them is unknown. */
     long stalenessMillis(WatchFilter filter) {
-        LongStream besides = plugged.stream()
+        LongStream subtreeAges = subtrees.stream()
                 .filter(subtree -> !filter.pathsOf(subtree.name()).isEmpty())
                 .map(Subtree::asOf)
                 .filter(Objects::nonNull)
                 .mapToLong(ReadPosition::stalenessMillis);
-        long[] ages = LongStream.concat(streams(filter).stream().mapToLong(cluster::stalenessMillis), besides)
+        long[] ages = LongStream.concat(streams(filter).stream().mapToLong(cluster::stalenessMillis), subtreeAges)
                 .toArray();
         return LongStream.of(ages).anyMatch(age -> age < 0)
                 ? -1
@@ -320,7 +333,7 @@ final class WatchLoop {
             if (pool != null) {
                 streams.add(pool.segment());
             } else if (selector.allocations() || selector.pools()) { // Threshold states live in the pools' segments.
-                lanes.forEach(lane -> streams.add(lane.stream));
+                dispatchCursors.forEach(dispatchCursor -> streams.add(dispatchCursor.stream));
             }
         }
         return streams;

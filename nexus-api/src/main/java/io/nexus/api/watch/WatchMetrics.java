@@ -21,8 +21,8 @@ final class WatchMetrics {
         meters.gauge(MetricNames.WATCHERS, number::getAsLong, "transport", transport);
     }
 
-    void lag(LongSupplier steps) {
-        meters.gauge(MetricNames.WATCH_LAG, steps::getAsLong);
+    void lag(LongSupplier changeSets) {
+        meters.gauge(MetricNames.WATCH_LAG, changeSets::getAsLong);
     }
 
     void sent(int events) {

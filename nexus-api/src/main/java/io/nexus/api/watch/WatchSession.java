@@ -1,8 +1,8 @@
 package io.nexus.api.watch;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.watch.WatchCursor.ResyncRequiredException;
 import io.nexus.api.watch.WatchEvent.Cause;
-import io.nexus.api.watch.WatchPart.Fallen;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,55 +16,60 @@ import org.jspecify.annotations.Nullable;
  * transport is ready. Serving thread only.
  */
 final class WatchSession {
-    private static final int CHANGES_MAX = 256;
+    private static final int MAX_CHANGES_PER_EVENT = 256;
     /** After this many events, the other watchers get a turn. */
-    private static final int EVENTS_MAX = 16;
+    private static final int MAX_EVENTS_PER_TURN = 16;
 
-    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long AWAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long SNAPSHOT_STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long RESUME_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long SNAPSHOT_STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** A watcher that accepts nothing for this long is probably gone. */
-    private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(3);
+    private static final long STALL_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(3);
 
-    private static final long SNAPSHOT_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long SNAPSHOT_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     final WatchFilter filter;
     final String transport;
     private final WatchSink sink;
     private final WatchLoop loop;
-    private final int cluster;
+    private final int clusterHash;
     private final boolean wantsSnapshot;
-    private final List<SegmentTail> tails;
-    private final List<SourceTail> sources;
-    private final List<WatchPart> parts = new ArrayList<>();
+    private final List<SegmentWatchCursor> segmentCursors;
+    private final List<SubtreeWatchCursor> subtreeCursors;
+    private final List<WatchCursor> cursors = new ArrayList<>();
     /** The positions from the resume token for segments that this node does not know yet. */
-    private final Deque<WatchToken.Place> unheardOf = new ArrayDeque<>();
+    private final Deque<WatchToken.SegmentPosition> unknownSegmentPositions = new ArrayDeque<>();
 
     private boolean scanning;
-    private boolean settled;
+    private boolean positioned;
     private boolean fetching;
-    private @Nullable WatchPart pageOf;
+    private @Nullable WatchCursor pageCursor;
     private Scan.@Nullable Page page;
-    private long progressNanos = System.nanoTime();
-    private long phaseNanos = System.nanoTime();
-    private long readyNanos = System.nanoTime();
+    private long lastProgressNanos = System.nanoTime();
+    private long phaseStartNanos = System.nanoTime();
+    private long lastReadyNanos = System.nanoTime();
     private boolean ended;
 
-    WatchSession(Setup setup, WatchSink sink, WatchLoop loop, List<SegmentTail> tails, List<SourceTail> sources) {
+    WatchSession(
+            Setup setup,
+            WatchSink sink,
+            WatchLoop loop,
+            List<SegmentWatchCursor> segmentCursors,
+            List<SubtreeWatchCursor> subtreeCursors) {
         this.filter = setup.filter;
         this.transport = setup.transport;
-        this.cluster = setup.cluster;
+        this.clusterHash = setup.clusterHash;
         this.wantsSnapshot = setup.snapshot;
         this.sink = sink;
         this.loop = loop;
-        this.tails = tails;
-        this.sources = sources;
-        parts.addAll(tails);
-        parts.addAll(sources);
+        this.segmentCursors = segmentCursors;
+        this.subtreeCursors = subtreeCursors;
+        cursors.addAll(segmentCursors);
+        cursors.addAll(subtreeCursors);
     }
 
     /** The parameters of a watch. */
-    record Setup(WatchFilter filter, boolean snapshot, String transport, int cluster) {}
+    record Setup(WatchFilter filter, boolean snapshot, String transport, int clusterHash) {}
 
     /* --------------- start --------------- */
 
@@ -80,121 +85,125 @@ final class WatchSession {
             } else if (wantsSnapshot) {
                 snapshot();
             } else {
-                tails.forEach(SegmentTail::fromHere);
-                settled = true;
-                progress(System.nanoTime()); // Gives the client its first resume token.
+                segmentCursors.forEach(SegmentWatchCursor::startAtHead);
+                positioned = true;
+                sendProgress(System.nanoTime()); // Gives the client its first resume token.
             }
-            pump();
-        } catch (Fallen e) {
-            fall(e);
+            flush();
+        } catch (ResyncRequiredException e) {
+            resync(e);
         }
     }
 
     /** Adds a cursor. Call it only before {@link #begin}. */
-    void add(SegmentTail tail) {
-        tails.add(tail);
-        parts.add(tail);
+    void add(SegmentWatchCursor cursor) {
+        segmentCursors.add(cursor);
+        cursors.add(cursor);
     }
 
     /** Adds a cursor for a segment that this node learned of after the watch began. */
-    void addFromItsBeginning(SegmentTail tail) {
-        add(tail);
+    void addNewSegment(SegmentWatchCursor cursor) {
+        add(cursor);
         try {
-            tail.resume(unheardOf.isEmpty() ? WatchToken.Place.NONE : unheardOf.removeFirst());
-        } catch (Fallen e) {
-            fall(e);
+            cursor.resume(
+                    unknownSegmentPositions.isEmpty()
+                            ? WatchToken.SegmentPosition.NONE
+                            : unknownSegmentPositions.removeFirst());
+        } catch (ResyncRequiredException e) {
+            resync(e);
         }
     }
 
-    private void resume(WatchToken token) throws Fallen {
-        if (token.cluster() != cluster) {
-            throw new Fallen(Cause.OTHER_CLUSTER, "The resume token belongs to another cluster.");
+    private void resume(WatchToken token) throws ResyncRequiredException {
+        if (token.clusterHash() != clusterHash) {
+            throw new ResyncRequiredException(Cause.OTHER_CLUSTER, "The resume token belongs to another cluster.");
         }
-        if (token.filter() != filter.fold()) {
+        if (token.filterHash() != filter.hash()) {
             throw otherFilter();
         }
-        for (SourceTail source : sources) {
-            String position = token.sources().get(source.name());
+        for (SubtreeWatchCursor source : subtreeCursors) {
+            String position = token.subtreePositions().get(source.name());
             if (position == null) {
                 throw otherFilter();
             }
             source.resume(position);
         }
-        List<WatchToken.Place> places = token.places();
-        for (int i = 0; i < tails.size(); i++) {
-            tails.get(i).resume(i < places.size() ? places.get(i) : WatchToken.Place.NONE);
+        List<WatchToken.SegmentPosition> positions = token.segmentPositions();
+        for (int i = 0; i < segmentCursors.size(); i++) {
+            segmentCursors.get(i).resume(i < positions.size() ? positions.get(i) : WatchToken.SegmentPosition.NONE);
         }
-        places.stream().skip(tails.size()).forEach(unheardOf::add);
+        positions.stream().skip(segmentCursors.size()).forEach(unknownSegmentPositions::add);
     }
 
-    private static Fallen otherFilter() {
-        return new Fallen(Cause.OTHER_FILTER, "The resume token belongs to a watch with another filter.");
+    private static ResyncRequiredException otherFilter() {
+        return new ResyncRequiredException(
+                Cause.OTHER_FILTER, "The resume token belongs to a watch with another filter.");
     }
 
     private void snapshot() {
         scanning = true;
-        settled = false;
-        phaseNanos = System.nanoTime();
+        positioned = false;
+        phaseStartNanos = System.nanoTime();
         page = null;
-        pageOf = null;
-        unheardOf.clear();
-        parts.forEach(WatchPart::snapshot);
+        pageCursor = null;
+        unknownSegmentPositions.clear();
+        cursors.forEach(WatchCursor::startSnapshot);
     }
 
     /* --------------- notifications --------------- */
 
-    void mark(int stream, long seq) {
-        tails.get(stream).addMatch(seq);
+    void addMatch(int stream, long seq) {
+        segmentCursors.get(stream).addMatch(seq);
     }
 
-    void jumped(int stream, Cause why) {
+    void onGap(int stream, Cause reason) {
         try {
-            tails.get(stream).jumped(why);
-        } catch (Fallen e) {
-            fall(e);
+            segmentCursors.get(stream).onGap(reason);
+        } catch (ResyncRequiredException e) {
+            resync(e);
         }
     }
 
-    void sourcesWoken() {
-        if (!sources.isEmpty()) { // Every record write wakes all sessions.
-            sources.forEach(SourceTail::woken);
-            pump();
+    void wakeSubtreeCursors() {
+        if (!subtreeCursors.isEmpty()) { // Every record write wakes all sessions.
+            subtreeCursors.forEach(SubtreeWatchCursor::wake);
+            flush();
         }
     }
 
     /* --------------- sending --------------- */
 
     /** Sends the available events while the transport is ready. */
-    void pump() {
+    void flush() {
         try {
             int events = 0;
             boolean more = !ended;
-            while (more && sink.ready() && events < EVENTS_MAX) {
+            while (more && sink.ready() && events < MAX_EVENTS_PER_TURN) {
                 more = sendNext();
                 events += more ? 1 : 0;
             }
-            if (events == EVENTS_MAX) {
-                loop.later(this);
+            if (events == MAX_EVENTS_PER_TURN) {
+                loop.scheduleFlush(this);
             }
-        } catch (Fallen e) {
-            fall(e);
+        } catch (ResyncRequiredException e) {
+            resync(e);
         } catch (RuntimeException e) {
-            loop.broken(this, e);
+            loop.failSession(this, e);
         }
     }
 
     /** Sends or prepares the next event. Returns false if there is nothing to do now. */
-    private boolean sendNext() throws Fallen {
-        if (!settled && !scanning) {
-            settled = allSettled();
-            if (!settled) {
+    private boolean sendNext() throws ResyncRequiredException {
+        if (!positioned && !scanning) {
+            positioned = allPositioned();
+            if (!positioned) {
                 return false; // No segment may advance until all have reached the resume token.
             }
         }
         List<WatchChange> changes = new ArrayList<>();
-        for (WatchPart part : parts) {
-            if (changes.size() < CHANGES_MAX) {
-                changes.addAll(part.changes(CHANGES_MAX - changes.size()));
+        for (WatchCursor cursor : cursors) {
+            if (changes.size() < MAX_CHANGES_PER_EVENT) {
+                changes.addAll(cursor.changes(MAX_CHANGES_PER_EVENT - changes.size()));
             }
         }
         if (!changes.isEmpty()) {
@@ -204,18 +213,18 @@ final class WatchSession {
         return sendPage();
     }
 
-    private boolean sendPage() throws Fallen {
+    private boolean sendPage() throws ResyncRequiredException {
         Scan.Page read = page;
-        WatchPart of = pageOf;
-        if (read == null || of == null) {
+        WatchCursor pageSource = pageCursor;
+        if (read == null || pageSource == null) {
             return fetchOrFinish();
         }
         page = null;
         if (read.last()) {
-            of.scanned(read.seq());
+            pageSource.onScanFinished(read.seq());
         }
-        if (!read.found().isEmpty()) {
-            send(new WatchEvent.Snapshot(read.found()), read.found().size());
+        if (!read.values().isEmpty()) {
+            send(new WatchEvent.Snapshot(read.values()), read.values().size());
         }
         return true;
     }
@@ -223,19 +232,19 @@ final class WatchSession {
     /**
      * Requests the next page from a bulk thread. If no page is left, sends the end of the snapshot and returns true.
      */
-    private boolean fetchOrFinish() throws Fallen {
+    private boolean fetchOrFinish() throws ResyncRequiredException {
         if (fetching || page != null) {
             return false;
         }
-        for (WatchPart part : parts) {
-            Scan scan = part.scan();
+        for (WatchCursor cursor : cursors) {
+            Scan scan = cursor.scan();
             if (scan != null) {
                 fetching = true;
-                loop.fetch(this, part, scan);
+                loop.readPage(this, cursor, scan);
                 return false;
             }
         }
-        if (!scanning || !allSettled()) {
+        if (!scanning || !allPositioned()) {
             return false;
         }
         return finish();
@@ -243,44 +252,48 @@ final class WatchSession {
 
     private boolean finish() {
         scanning = false;
-        settled = true;
+        positioned = true;
         send(new WatchEvent.SnapshotEnd(), 1);
         return true;
     }
 
     /** Receives a page from a bulk thread. The page is null if it could not be read. */
-    void fetched(WatchPart part, Scan scan, Scan.@Nullable Page read) {
+    void onPageRead(WatchCursor cursor, Scan scan, Scan.@Nullable Page read) {
         fetching = false;
         if (ended) {
             return;
         }
-        if (part.scan() == scan) {
+        if (cursor.scan() == scan) {
             if (read == null) {
                 end(Problem.of(Reason.STALE_READ, "A replica on this node is being replaced. Use another node."));
                 return;
             }
             page = read;
-            pageOf = part;
+            pageCursor = cursor;
         }
-        pump();
+        flush();
     }
 
-    private boolean allSettled() throws Fallen {
-        for (WatchPart part : parts) {
-            if (!part.settled()) {
+    private boolean allPositioned() throws ResyncRequiredException {
+        for (WatchCursor cursor : cursors) {
+            if (!cursor.isPositioned()) {
                 return false;
             }
         }
-        return unheardOf.isEmpty();
+        return unknownSegmentPositions.isEmpty();
     }
 
     private void send(WatchEvent event, int weight) {
         loop.metrics().sent(weight);
-        sink.send(event, settled ? TokenPlaces.of(parts, tails.size()).token(cluster, filter) : "");
+        sink.send(
+                event,
+                positioned
+                        ? WatchTokenBuilder.of(cursors, segmentCursors.size()).encode(clusterHash, filter)
+                        : "");
     }
 
-    private void progress(long now) {
-        progressNanos = now;
+    private void sendProgress(long now) {
+        lastProgressNanos = now;
         send(new WatchEvent.Progress(loop.stalenessMillis(filter)), 1);
     }
 
@@ -291,60 +304,61 @@ final class WatchSession {
         if (ended) {
             return;
         }
-        pump();
+        flush();
         if (ended) {
             return;
         }
         boolean ready = sink.ready();
-        readyNanos = ready ? now : readyNanos;
-        long stalled = now - readyNanos;
-        boolean reads = parts.stream().anyMatch(part -> part.scan() != null);
-        if (settled && now - progressNanos > PROGRESS_NANOS && ready && lag() == 0) {
-            progress(now);
-        } else if (!settled && !scanning && now - phaseNanos > AWAIT_NANOS) {
+        lastReadyNanos = ready ? now : lastReadyNanos;
+        long stalled = now - lastReadyNanos;
+        boolean hasOpenScan = cursors.stream().anyMatch(cursor -> cursor.scan() != null);
+        if (positioned && now - lastProgressNanos > PROGRESS_INTERVAL_NANOS && ready && lag() == 0) {
+            sendProgress(now);
+        } else if (!positioned && !scanning && now - phaseStartNanos > RESUME_TIMEOUT_NANOS) {
             WatchEvent behind = new WatchEvent.Resync(
                     Cause.NODE_BEHIND, "This node has not caught up with the resume token. Use another node.", false);
             loop.metrics().resync(Cause.NODE_BEHIND);
             send(behind, 1);
             end(null);
-        } else if ((reads && stalled > SNAPSHOT_STALL_NANOS) || (scanning && now - phaseNanos > SNAPSHOT_NANOS)) {
+        } else if ((hasOpenScan && stalled > SNAPSHOT_STALL_TIMEOUT_NANOS)
+                || (scanning && now - phaseStartNanos > SNAPSHOT_TIMEOUT_NANOS)) {
             end(Problem.of(
                     Reason.OVERLOADED,
                     "The snapshot was read too slowly and was holding back this node's store. Read it faster."));
-        } else if (stalled > STALL_NANOS) {
+        } else if (stalled > STALL_TIMEOUT_NANOS) {
             end(Problem.of(Reason.OVERLOADED, "The watcher accepted no events for several minutes."));
         }
     }
 
     /** Returns the number of change sets that the watcher is behind this node, in its slowest segment. */
     long lag() {
-        long most = 0;
-        for (WatchPart part : parts) {
-            most = Math.max(most, part.lag());
+        long maxLag = 0;
+        for (WatchCursor cursor : cursors) {
+            maxLag = Math.max(maxLag, cursor.lag());
         }
-        return most;
+        return maxLag;
     }
 
     /* --------------- end --------------- */
 
-    private void fall(Fallen fallen) {
+    private void resync(ResyncRequiredException required) {
         if (ended) {
             return;
         }
-        loop.metrics().resync(fallen.why());
-        settled = false;
-        send(new WatchEvent.Resync(fallen.why(), String.valueOf(fallen.getMessage()), wantsSnapshot), 1);
+        loop.metrics().resync(required.resyncCause());
+        positioned = false;
+        send(new WatchEvent.Resync(required.resyncCause(), String.valueOf(required.getMessage()), wantsSnapshot), 1);
         if (wantsSnapshot) {
             snapshot();
-            loop.later(this);
+            loop.scheduleFlush(this);
         } else {
             end(null);
         }
     }
 
-    void end(@Nullable Problem why) {
+    void end(@Nullable Problem reason) {
         if (close()) {
-            sink.end(why);
+            sink.end(reason);
         }
     }
 
@@ -354,8 +368,8 @@ final class WatchSession {
             return false;
         }
         ended = true;
-        parts.forEach(WatchPart::close);
-        loop.forget(this);
+        cursors.forEach(WatchCursor::close);
+        loop.remove(this);
         return true;
     }
 }

@@ -18,6 +18,6 @@ public interface WatchSink {
      */
     void send(WatchEvent event, String token);
 
-    /** Ends the watch. {@code why} is null if the last event gave the reason. */
-    void end(@Nullable Problem why);
+    /** Ends the watch. {@code reason} is null if the last event gave the reason. */
+    void end(@Nullable Problem reason);
 }

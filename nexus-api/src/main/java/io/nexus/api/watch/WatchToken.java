@@ -15,20 +15,21 @@ import java.util.TreeMap;
  * A resume token: the position up to which a watcher has seen everything, in each segment and each watched subtree. It
  * is valid on every node of the cluster.
  *
- * @param cluster a hash of the cluster id
- * @param filter a hash of the watch's filter
- * @param places the positions, indexed by segment
- * @param sources the positions by subtree name
+ * @param clusterHash a hash of the cluster id
+ * @param filterHash a hash of the watch's filter
+ * @param segmentPositions the positions, indexed by segment
+ * @param subtreePositions the positions by subtree name
  */
-record WatchToken(int cluster, int filter, List<Place> places, Map<String, String> sources) {
-    static final int CHARACTERS_MAX = 2_048;
+record WatchToken(
+        int clusterHash, int filterHash, List<SegmentPosition> segmentPositions, Map<String, String> subtreePositions) {
+    static final int MAX_LENGTH = 2_048;
     private static final int VERSION = 1;
-    private static final int NAME_MAX = 64;
-    private static final int POSITION_MAX = 512;
+    private static final int MAX_NAME_LENGTH = 64;
+    private static final int MAX_POSITION_LENGTH = 512;
 
     WatchToken {
-        places = List.copyOf(places);
-        sources = new TreeMap<>(sources);
+        segmentPositions = List.copyOf(segmentPositions);
+        subtreePositions = new TreeMap<>(subtreePositions);
     }
 
     /**
@@ -36,12 +37,12 @@ record WatchToken(int cluster, int filter, List<Place> places, Map<String, Strin
      *
      * @param branch a hash of the incarnation's nonce
      */
-    record Place(int incarnation, int branch, long seq) {
+    record SegmentPosition(int incarnation, int branch, long seq) {
         /** The position before the first change set of a stream that had not started. */
-        static final Place NONE = new Place(0, 0, 0);
+        static final SegmentPosition NONE = new SegmentPosition(0, 0, 0);
 
-        static Place of(Cursor cursor, long seq) {
-            return new Place(cursor.incarnation(), branch(cursor), seq);
+        static SegmentPosition of(Cursor cursor, long seq) {
+            return new SegmentPosition(cursor.incarnation(), branch(cursor), seq);
         }
 
         static int branch(Cursor cursor) {
@@ -55,19 +56,22 @@ record WatchToken(int cluster, int filter, List<Place> places, Map<String, Strin
 
     /** Encodes the token as Base64url without padding. */
     String encode() {
-        ByteWriter out = new ByteWriter(16 + 10 * places.size());
-        out.u8(VERSION).u32(cluster & 0xffff_ffffL).u32(filter & 0xffff_ffffL).vint(places.size());
-        for (Place place : places) {
-            out.vint(place.incarnation).u32(place.branch & 0xffff_ffffL).vint(place.seq);
+        ByteWriter out = new ByteWriter(16 + 10 * segmentPositions.size());
+        out.u8(VERSION)
+                .u32(clusterHash & 0xffff_ffffL)
+                .u32(filterHash & 0xffff_ffffL)
+                .vint(segmentPositions.size());
+        for (SegmentPosition position : segmentPositions) {
+            out.vint(position.incarnation).u32(position.branch & 0xffff_ffffL).vint(position.seq);
         }
-        out.vint(sources.size());
-        sources.forEach((name, position) -> out.string(name).string(position));
+        out.vint(subtreePositions.size());
+        subtreePositions.forEach((name, position) -> out.string(name).string(position));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
     }
 
     /** Decodes a token, or returns nothing if the text is not a valid one. */
     static Optional<WatchToken> decode(String text) {
-        if (text.length() > CHARACTERS_MAX) {
+        if (text.length() > MAX_LENGTH) {
             return Optional.empty();
         }
         try {
@@ -75,18 +79,18 @@ record WatchToken(int cluster, int filter, List<Place> places, Map<String, Strin
             if (in.u8() != VERSION) {
                 return Optional.empty();
             }
-            int cluster = (int) in.u32();
-            int filter = (int) in.u32();
-            List<Place> places = new ArrayList<>();
-            for (int left = in.count(6); left > 0; left--) {
-                places.add(new Place(in.vint(Integer.MAX_VALUE), (int) in.u32(), in.vint()));
+            int clusterHash = (int) in.u32();
+            int filterHash = (int) in.u32();
+            List<SegmentPosition> segmentPositions = new ArrayList<>();
+            for (int remaining = in.count(6); remaining > 0; remaining--) {
+                segmentPositions.add(new SegmentPosition(in.vint(Integer.MAX_VALUE), (int) in.u32(), in.vint()));
             }
-            Map<String, String> sources = new TreeMap<>();
-            for (int left = in.count(2); left > 0; left--) {
-                sources.put(in.string(NAME_MAX), in.string(POSITION_MAX));
+            Map<String, String> subtreePositions = new TreeMap<>();
+            for (int remaining = in.count(2); remaining > 0; remaining--) {
+                subtreePositions.put(in.string(MAX_NAME_LENGTH), in.string(MAX_POSITION_LENGTH));
             }
             in.end();
-            return Optional.of(new WatchToken(cluster, filter, places, sources));
+            return Optional.of(new WatchToken(clusterHash, filterHash, segmentPositions, subtreePositions));
         } catch (IllegalArgumentException | MalformedBytes e) {
             return Optional.empty();
         }

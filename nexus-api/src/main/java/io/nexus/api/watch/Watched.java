@@ -25,9 +25,9 @@ public sealed interface Watched {
     }
 
     /** An allocation with its pool, and the sessions of other subscriber lines that report its address. */
-    record Held(AllocationView holding, List<AddressConflict> conflicts) implements Watched {
-        public Held(AllocationView holding) {
-            this(holding, List.of());
+    record Allocated(AllocationView view, List<AddressConflict> conflicts) implements Watched {
+        public Allocated(AllocationView view) {
+            this(view, List.of());
         }
 
         @Override
@@ -35,19 +35,19 @@ public sealed interface Watched {
             return KeyPath.of(
                             "allocations",
                             "by-pool",
-                            holding.allocation().poolId(),
-                            holding.allocation().prefix().address())
+                            view.allocation().poolId(),
+                            view.allocation().prefix().address())
                     .toString();
         }
 
         @Override
         public int instance() {
-            return holding.allocation().instance();
+            return view.allocation().instance();
         }
     }
 
     /** The configuration of a pool. */
-    record Configured(PoolEntry pool) implements Watched {
+    record PoolConfig(PoolEntry pool) implements Watched {
         @Override
         public String key() {
             return KeyPath.of("pools", pool.spec().id(), "config").toString();
@@ -64,7 +64,7 @@ public sealed interface Watched {
      *
      * @param crossed the highest crossed threshold in percent, or 0 if none is crossed
      */
-    record Level(PoolEntry pool, int crossed, long allocated, long size) implements Watched {
+    record PoolThreshold(PoolEntry pool, int crossed, long allocated, long size) implements Watched {
         @Override
         public String key() {
             return KeyPath.of("pools", pool.spec().id(), "threshold").toString();
@@ -77,7 +77,7 @@ public sealed interface Watched {
     }
 
     /** The definition of a pool group. */
-    record Grouped(GroupEntry group) implements Watched {
+    record PoolGroup(GroupEntry group) implements Watched {
         @Override
         public String key() {
             return KeyPath.of("groups", group.id()).toString();
@@ -90,7 +90,7 @@ public sealed interface Watched {
     }
 
     /** A value that is already JSON: an ISP, or a key of a subtree with its own change source. */
-    record Plain(String key, JsonNode json) implements Watched {
+    record Json(String key, JsonNode json) implements Watched {
         @Override
         public int instance() {
             return 0;

@@ -27,7 +27,7 @@ public final class Watches implements AutoCloseable {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Sources sources;
-    private final int watchersMax;
+    private final int maxWatchers;
     private final WatchMetrics metrics;
     private final WatchLoop loop;
     private final Map<String, AtomicInteger> watchers = new ConcurrentHashMap<>();
@@ -38,9 +38,9 @@ public final class Watches implements AutoCloseable {
     /**
      * The sources of the watched data.
      *
-     * @param plugged the subtrees besides pools and allocations. Those without a change source are ignored.
+     * @param subtrees the subtrees besides pools and allocations. Those without a change source are ignored.
      */
-    public record Sources(WatchHub hub, ClusterView cluster, List<Subtree> plugged) {}
+    public record Sources(WatchHub hub, ClusterView cluster, List<Subtree> subtrees) {}
 
     /**
      * A watch request; see {@code nexus.v1.WatchRequest}.
@@ -66,26 +66,26 @@ public final class Watches implements AutoCloseable {
     /**
      * Creates the service without starting it.
      *
-     * @param watchersMax the maximum number of concurrent watchers over all transports
+     * @param maxWatchers the maximum number of concurrent watchers over all transports
      */
-    public Watches(Sources sources, int watchersMax, Meters meters) {
+    public Watches(Sources sources, int maxWatchers, Meters meters) {
         this.sources = sources;
-        this.watchersMax = watchersMax;
+        this.maxWatchers = maxWatchers;
         this.metrics = new WatchMetrics(meters);
-        this.loop = new WatchLoop(sources.hub, sources.cluster, sources.plugged, metrics, this::left);
+        this.loop = new WatchLoop(sources.hub, sources.cluster, sources.subtrees, metrics, this::onWatcherEnded);
         for (String transport : TRANSPORTS) {
-            AtomicInteger number = new AtomicInteger();
-            watchers.put(transport, number);
-            metrics.watchers(transport, number::get);
+            AtomicInteger count = new AtomicInteger();
+            watchers.put(transport, count);
+            metrics.watchers(transport, count::get);
         }
         metrics.lag(loop::lag);
     }
 
     /** Starts admitting watchers. Call it once the node has joined a cluster. */
-    public void start(IntPredicate copiesIntact) {
+    public void start(IntPredicate replicaIntact) {
         loop.start();
-        followed(sources.plugged).forEach((subtree, source) -> source.addWake(loop::sourcesWoken));
-        intact = copiesIntact;
+        changeSources(sources.subtrees).forEach((subtree, source) -> source.addWakeCallback(loop::wakeSubtreeCursors));
+        intact = replicaIntact;
     }
 
     /**
@@ -95,39 +95,39 @@ public final class Watches implements AutoCloseable {
      * @throws ProblemException if a field is invalid, or this node cannot admit the watcher now
      */
     public Watch open(Request request, WatchSink sink, String transport) {
-        Map<Subtree, ChangeSource> followed = followed(sources.plugged);
+        Map<Subtree, ChangeSource> changeSources = changeSources(sources.subtrees);
         WatchFilter filter = WatchFilter.of(
-                request, followed.keySet().stream().map(Subtree::name).collect(Collectors.toSet()));
+                request, changeSources.keySet().stream().map(Subtree::name).collect(Collectors.toSet()));
         WatchToken token = request.resumeToken.isEmpty()
                 ? null
                 : WatchToken.decode(request.resumeToken)
                         .orElseThrow(() -> Problem.field("resume_token", "The value is not a resume token of a watch.")
                                 .exception());
         requireServing();
-        if (total.getAndUpdate(n -> Math.min(n + 1, watchersMax)) >= watchersMax) {
+        if (total.getAndUpdate(n -> Math.min(n + 1, maxWatchers)) >= maxWatchers) {
             metrics.refused();
             throw Problem.retry(
                             Reason.OVERLOADED,
                             RETRY_AFTER,
                             "This node has reached its limit of %d watchers. Use another node.",
-                            watchersMax)
+                            maxWatchers)
                     .exception();
         }
-        numberOf(transport).incrementAndGet();
+        counterOf(transport).incrementAndGet();
         WatchSession.Setup setup = new WatchSession.Setup(
                 filter,
                 request.snapshot,
                 transport,
                 sources.cluster.plan().clusterId().hashCode());
-        return loop.open(setup, token, sink, followed);
+        return loop.open(setup, token, sink, changeSources);
     }
 
     private void requireServing() {
-        IntPredicate copies = intact;
+        IntPredicate replicaIntact = intact;
         if (stopping) {
             throw stopped().exception();
         }
-        if (copies == null) {
+        if (replicaIntact == null) {
             throw Problem.retry(
                             Reason.NODE_STARTING,
                             RETRY_AFTER,
@@ -135,7 +135,7 @@ public final class Watches implements AutoCloseable {
                     .exception();
         }
         for (int stream = 0; stream < sources.cluster.plan().groupCount(); stream++) {
-            if (!copies.test(stream) || sources.hub.store(stream).position() == null) {
+            if (!replicaIntact.test(stream) || sources.hub.store(stream).position() == null) {
                 throw Problem.retry(
                                 Reason.STALE_READ,
                                 RETRY_AFTER,
@@ -146,24 +146,24 @@ public final class Watches implements AutoCloseable {
         }
     }
 
-    private void left(String transport) {
+    private void onWatcherEnded(String transport) {
         total.decrementAndGet();
-        numberOf(transport).decrementAndGet();
+        counterOf(transport).decrementAndGet();
     }
 
-    private AtomicInteger numberOf(String transport) {
+    private AtomicInteger counterOf(String transport) {
         return watchers.computeIfAbsent(transport, name -> new AtomicInteger());
     }
 
-    private static Map<Subtree, ChangeSource> followed(List<Subtree> plugged) {
-        Map<Subtree, ChangeSource> followed = new TreeMap<>(Comparator.comparing(Subtree::name));
-        for (Subtree subtree : plugged) {
+    private static Map<Subtree, ChangeSource> changeSources(List<Subtree> subtrees) {
+        Map<Subtree, ChangeSource> changeSources = new TreeMap<>(Comparator.comparing(Subtree::name));
+        for (Subtree subtree : subtrees) {
             ChangeSource source = subtree.changes();
             if (source != null) {
-                followed.put(subtree, source);
+                changeSources.put(subtree, source);
             }
         }
-        return followed;
+        return changeSources;
     }
 
     private static Problem stopped() {

@@ -65,7 +65,7 @@ class FeedCatchUpTest {
         owner.apply(1, "copied");
         Cursor copied =
                 Cursor.at(java.util.Objects.requireNonNull(owner.segment().position()));
-        Runnable letGo = owner.hub.keepWhatFollows(FeedLab.STREAM);
+        Runnable letGo = owner.hub.retainChangeSets(FeedLab.STREAM);
         write(owner, FeedRing.DEFAULT_STEPS + 1);
         assertThat(owner.hub.read(copied, 1).verdict()).isEqualTo(Verdict.STEPS);
         letGo.run();

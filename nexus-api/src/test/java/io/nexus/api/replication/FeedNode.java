@@ -62,7 +62,7 @@ public final class FeedNode {
         hub = new FeedHub(2, store, metrics);
         endpoint = new FeedEndpoint(hub, () -> FeedLab.CLUSTER, lab.fanOut);
         FeedListener listener = FeedListener.all(List.of(hub, new Recorder()));
-        client = new FeedClient(new FeedClient.Ports(
+        client = new FeedClient(new FeedClient.Dependencies(
                 lab.peers(id),
                 lab.groups(id),
                 lab.cluster(id),
@@ -185,7 +185,7 @@ public final class FeedNode {
         }
 
         @Override
-        public void onLeaving(StoreSnapshot rows, Branches branches) {
+        public void beforeBranchReplaced(StoreSnapshot rows, Branches branches) {
             assertThat(branches.keeps(Cursor.at(rows.position()))).isFalse();
             rows.scan(new byte[] {3}, (key, value) -> left.add(new String(value, UTF_8)));
         }

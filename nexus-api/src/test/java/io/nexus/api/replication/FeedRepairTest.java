@@ -52,7 +52,7 @@ class FeedRepairTest {
         write(owner, 400);
         awaitLevel(follower, owner);
         damage(follower, 13, "wrong");
-        follower.client.foundWrong(FeedLab.STREAM);
+        follower.client.onCorruption(FeedLab.STREAM);
         write(owner, 20);
         awaitLevel(follower, owner);
         assertThat(follower.counter("nexus_clset_repairs_total")).isEqualTo(1);
@@ -69,7 +69,7 @@ class FeedRepairTest {
         for (int row = 0; row < 50; row++) {
             damage(follower, row, null);
         }
-        follower.client.foundWrong(FeedLab.STREAM);
+        follower.client.onCorruption(FeedLab.STREAM);
         await("fetched whole", () -> follower.counter("nexus_clset_catchup_bytes_total") > 0);
         awaitLevel(follower, owner);
         assertThat(follower.counter("nexus_clset_repairs_total")).isZero();
@@ -81,7 +81,7 @@ class FeedRepairTest {
         FeedNode second = lab.member("second");
         FeedNode follower = lab.follower("follower");
         List<Integer> wrong = new CopyOnWriteArrayList<>();
-        owner.hub.onWrong(wrong::add);
+        owner.hub.setCorruptionListener(wrong::add);
         for (int i = 0; i < 200; i++) {
             second.replicate(owner.apply(i, "v" + i));
         }
@@ -89,7 +89,7 @@ class FeedRepairTest {
         awaitLevel(follower, owner);
         damage(owner, 5, "wrong");
         damage(follower, 9, "wrong too");
-        follower.client.foundWrong(FeedLab.STREAM);
+        follower.client.onCorruption(FeedLab.STREAM);
         awaitLevel(follower, second);
         assertThat(wrong).contains(FeedLab.STREAM);
         await("counted", () -> follower.counter("nexus_clset_repairs_total") == 1);

@@ -33,7 +33,7 @@ class ReadPaceTest {
     void interrupt_endsTheReading() {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> new ReadRateLimiter(1L << 40).accept(CHUNK))
-                .isInstanceOf(ReadRateLimiter.Interrupted.class);
+                .isInstanceOf(ReadRateLimiter.ScanInterruptedException.class);
         assertThat(Thread.interrupted()).isTrue();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.IntNode;
-import io.nexus.api.watch.WatchPart.Fallen;
+import io.nexus.api.watch.WatchCursor.ResyncRequiredException;
 import io.nexus.api.watch.keyspace.ChangeSource;
 import io.nexus.api.watch.keyspace.Subtree;
 import java.time.Duration;
@@ -17,27 +17,28 @@ import org.junit.jupiter.api.Test;
 class SourceTailTest {
     private final AtomicLong nanos = new AtomicLong();
     private final Elsewhere source = new Elsewhere();
-    private final SourceTail tail = new SourceTail(source, source, List.of(List.of()), nanos::get);
+    private final SubtreeWatchCursor tail = new SubtreeWatchCursor(source, source, List.of(List.of()), nanos::get);
 
     @Test
-    void whatIsNotHereInTime_mayBeLost() throws Fallen {
+    void whatIsNotHereInTime_mayBeLost() throws ResyncRequiredException {
         tail.resume("elsewhere");
-        assertThat(tail.settled()).isFalse();
+        assertThat(tail.isPositioned()).isFalse();
         nanos.addAndGet(Duration.ofSeconds(4).toNanos());
-        assertThat(tail.settled()).isFalse();
+        assertThat(tail.isPositioned()).isFalse();
         nanos.addAndGet(Duration.ofSeconds(2).toNanos());
-        assertThatThrownBy(tail::settled)
+        assertThatThrownBy(tail::isPositioned)
                 .isInstanceOfSatisfying(
-                        Fallen.class, fallen -> assertThat(fallen.why()).isEqualTo(WatchEvent.Cause.NODE_BEHIND));
+                        ResyncRequiredException.class,
+                        fallen -> assertThat(fallen.resyncCause()).isEqualTo(WatchEvent.Cause.NODE_BEHIND));
     }
 
     @Test
-    void whatIsLacking_isReadPageByPage_andThenTheTailGoesOn() throws Fallen {
+    void whatIsLacking_isReadPageByPage_andThenTheTailGoesOn() throws ResyncRequiredException {
         tail.resume("elsewhere");
-        assertThat(tail.settled()).isFalse();
+        assertThat(tail.isPositioned()).isFalse();
         source.isBehind = false;
-        tail.woken();
-        assertThat(tail.settled()).isTrue();
+        tail.wake();
+        assertThat(tail.isPositioned()).isTrue();
         assertThat(tail.changes(9)).isEmpty();
         Scan scan = Objects.requireNonNull(tail.scan());
         assertThat(tail.lag()).isPositive();
@@ -51,7 +52,7 @@ class SourceTailTest {
     }
 
     /** Lacks a while, then knows what differs: one page with one key, and one change after that. */
-    private static final class Elsewhere implements Subtree, ChangeSource, ChangeSource.Rest {
+    private static final class Elsewhere implements Subtree, ChangeSource, ChangeSource.DifferenceReader {
         private boolean isBehind = true;
         private boolean told;
         private boolean closed;
@@ -61,7 +62,7 @@ class SourceTailTest {
         }
 
         @Override
-        public Reading read(String after, int max) {
+        public ReadResult read(String after, int max) {
             return switch (after) {
                 case "here" -> one("b", "end");
                 case "end" -> new Changes(List.of(), "end");
@@ -102,9 +103,9 @@ class SourceTailTest {
         }
 
         @Override
-        public void addWake(Runnable wake) {}
+        public void addWakeCallback(Runnable wake) {}
 
         @Override
-        public void removeWake(Runnable wake) {}
+        public void removeWakeCallback(Runnable wake) {}
     }
 }

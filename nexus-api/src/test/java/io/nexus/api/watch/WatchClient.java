@@ -140,7 +140,7 @@ final class WatchClient {
     }
 
     private void apply(WatchChange change) {
-        Watched now = change.now();
+        Watched now = change.after();
         Watched before = change.before();
         if (now != null) {
             put(now);
@@ -154,7 +154,7 @@ final class WatchClient {
         if (before == null) {
             violations.add("a deletion of " + change.key() + " does not say what was there");
         } else if (!inSnapshot && known != null && known.instance == change.instance()) {
-            if (before instanceof Watched.Held held && !known.text.startsWith(owner(held))) {
+            if (before instanceof Watched.Allocated held && !known.text.startsWith(owner(held))) {
                 violations.add(change.key() + " was " + known + ", not " + owner(held));
             }
         }
@@ -169,17 +169,17 @@ final class WatchClient {
     }
 
     static String text(Watched value) {
-        if (value instanceof Watched.Held held) {
-            Allocation allocation = held.holding().allocation();
+        if (value instanceof Watched.Allocated held) {
+            Allocation allocation = held.view().allocation();
             return owner(held) + allocation.causalLength() + "/" + allocation.expiresAtMillis();
-        } else if (value instanceof Watched.Configured configured) {
+        } else if (value instanceof Watched.PoolConfig configured) {
             return "instance " + configured.pool().instance();
         }
-        return ((Watched.Plain) value).json().toString();
+        return ((Watched.Json) value).json().toString();
     }
 
-    private static String owner(Watched.Held held) {
-        return held.holding().allocation().owner().subscriber() + "/";
+    private static String owner(Watched.Allocated held) {
+        return held.view().allocation().owner().subscriber() + "/";
     }
 
     /** What an earlier call still says is not heard. */

@@ -68,7 +68,8 @@ final class WatchNode implements AutoCloseable {
     /** What a watcher of these should have. */
     Map<String, String> state(WatchFilter filter) {
         Map<String, String> state = new TreeMap<>();
-        store.segment(0).scan(RowKeys.allOf(RowKeys.ENTRY), (key, value) -> put(state, filter, WatchHub.entry(value)));
+        store.segment(0)
+                .scan(RowKeys.allOf(RowKeys.ENTRY), (key, value) -> put(state, filter, WatchHub.poolConfig(value)));
         for (int segment = 1; segment <= SEGMENTS; segment++) {
             Map<Integer, PoolEntry> known = new HashMap<>();
             store.segment(segment).scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
@@ -78,7 +79,7 @@ final class WatchNode implements AutoCloseable {
             store.segment(segment).scan(RowKeys.allOf(RowKeys.ALLOCATION), (key, value) -> {
                 PoolEntry pool = Objects.requireNonNull(known.get(RowKeys.instance(key)));
                 if (UnitRow.isAllocation(value)) {
-                    put(state, filter, WatchHub.held(pool, key, value));
+                    put(state, filter, WatchHub.allocation(pool, key, value));
                 }
             });
         }
@@ -86,7 +87,7 @@ final class WatchNode implements AutoCloseable {
     }
 
     private static void put(Map<String, String> state, WatchFilter filter, Watched value) {
-        if (filter.wants(value)) {
+        if (filter.matches(value)) {
             state.put(value.key(), WatchClient.text(value));
         }
     }

@@ -37,12 +37,12 @@ class WatchSessionTest {
         WatchToken token = WatchToken.decode(heard.token).orElseThrow();
         log.open(HOMES);
         log.allocate(HOMES, "ann");
-        List<WatchToken.Place> places = new ArrayList<>(token.places());
-        places.set(1, new WatchToken.Place(1, places.get(1).branch(), 2));
+        List<WatchToken.SegmentPosition> places = new ArrayList<>(token.segmentPositions());
+        places.set(1, new WatchToken.SegmentPosition(1, places.get(1).branch(), 2));
         heard.events.clear();
 
         WatchSession session = session(behind);
-        session.begin(new WatchToken(token.cluster(), token.filter(), places, token.sources()));
+        session.begin(new WatchToken(token.clusterHash(), token.filterHash(), places, token.subtreePositions()));
         session.tick(in(9));
         assertThat(heard.events).isEmpty();
         session.tick(in(11));
@@ -81,7 +81,7 @@ class WatchSessionTest {
         WatchSession session = session(ahead);
         session.begin(null);
         heard.asked = 0;
-        session.sourcesWoken();
+        session.wakeSubtreeCursors();
         assertThat(heard.asked).isZero();
     }
 
@@ -91,11 +91,11 @@ class WatchSessionTest {
 
     private WatchSession session(WatchNode node) {
         WatchFilter filter = WatchFilter.of(new Watches.Request(List.of(), List.of(), List.of(), "", false), Set.of());
-        List<SegmentTail> tails = new ArrayList<>();
+        List<SegmentWatchCursor> tails = new ArrayList<>();
         for (int stream = 0; stream <= WatchNode.SEGMENTS; stream++) {
-            Lane lane = new Lane(stream, node.hub.ring(stream));
-            lane.jumped(lane.ring.view());
-            tails.add(new SegmentTail(lane, node.hub, filter));
+            DispatchCursor lane = new DispatchCursor(stream, node.hub.ring(stream));
+            lane.detectGap(lane.ring.view());
+            tails.add(new SegmentWatchCursor(lane, node.hub, filter));
         }
         WatchLoop loop = new WatchLoop(
                 node.hub, new WatchNode.View(), List.of(), new WatchMetrics(node.meters), transport -> {});

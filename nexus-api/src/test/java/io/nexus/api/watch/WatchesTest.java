@@ -177,7 +177,7 @@ class WatchesTest {
             sessions.add(session);
             index.add(session);
         }
-        Watched.Held held = new Watched.Held(new io.nexus.api.service.AllocationView(allocated("s7"), HOMES));
+        Watched.Allocated held = new Watched.Allocated(new io.nexus.api.service.AllocationView(allocated("s7"), HOMES));
         assertThat(index.interestedIn(List.of(WatchChange.of(held, null)))).isEqualTo(Set.of(sessions.get(7)));
         index.remove(sessions.get(7));
         assertThat(index.interestedIn(List.of(WatchChange.of(held, null)))).isEqualTo(new HashSet<>());
@@ -271,19 +271,19 @@ class WatchesTest {
         }
 
         @Override
-        public synchronized Reading read(String after, int max) {
+        public synchronized ReadResult read(String after, int max) {
             int from = Integer.parseInt(after);
             int to = Math.min(changes.size(), from + max);
             return new Changes(changes.subList(from, to), Integer.toString(to));
         }
 
         @Override
-        public void addWake(Runnable wake) {
+        public void addWakeCallback(Runnable wake) {
             wakes.add(wake);
         }
 
         @Override
-        public void removeWake(Runnable wake) {
+        public void removeWakeCallback(Runnable wake) {
             wakes.remove(wake);
         }
     }

@@ -138,7 +138,7 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
     private static Problem problem(RuntimeException failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof ReadRateLimiter.Interrupted || cause instanceof CancellationException
+        return cause instanceof ReadRateLimiter.ScanInterruptedException || cause instanceof CancellationException
                 ? Problem.of(Reason.NODE_STOPPING, "the audit was broken off: this node is stopping")
                 : Problems.of(cause);
     }

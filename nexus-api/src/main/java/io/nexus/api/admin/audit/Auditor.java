@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * repaired from another node, an index that lost its rows is mended from them, and where rows that the log made
  * contradict each other the segment's group stops on this node. Thread-safe; an audit blocks its caller.
  */
-public final class Auditor implements Scrubber.Reading {
+public final class Auditor implements Scrubber.SegmentVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
     private static final int LOGGED_MAX = 20;
 
@@ -68,7 +68,7 @@ public final class Auditor implements Scrubber.Reading {
     }
 
     @Override
-    public @Nullable Recount read(int segment, IntConsumer pace) {
+    public @Nullable Recount verify(int segment, IntConsumer pace) {
         Audit audit = audit(segment, pace);
         return audit == null ? null : audit.result().recount();
     }

@@ -42,7 +42,7 @@ import java.util.function.IntPredicate;
 
 /**
  * {@code nexus.v1.BackupService}. At most {@value #READERS} segments are read at one time, each from a snapshot that is
- * held for {@value BackupStreamWriter#MINUTES_MAX} minutes at most: it keeps the store from tidying up.
+ * held for {@value BackupStreamWriter#TIMEOUT_MINUTES} minutes at most: it keeps the store from tidying up.
  */
 public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase implements AutoCloseable {
     private static final int READERS = 2;
@@ -119,7 +119,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                 try {
                     read.run();
                     out.onCompleted();
-                } catch (BackupStreamWriter.HungUp e) {
+                } catch (BackupStreamWriter.CallCancelledException e) {
                     return; // nobody listens any more
                 } catch (RuntimeException e) {
                     out.onError(GrpcErrors.of(Problems.of(e)));
@@ -174,7 +174,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                     }
                 }
             }
-            if (!sum.isThatOf(snapshot.state())) {
+            if (!sum.matches(snapshot.state())) {
                 throw damaged();
             }
             reader.end(RecordRows.newBuilder()

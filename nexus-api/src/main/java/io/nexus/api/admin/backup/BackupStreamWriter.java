@@ -14,29 +14,29 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * Sends rows to a backup client in chunks, and blocks while the client is slow. It stops waiting {@value #MINUTES_MAX}
+ * Sends rows to a backup client in chunks, and blocks while the client is slow. It stops waiting {@value #TIMEOUT_MINUTES}
  * minutes after the start, because the rows come from a store snapshot. Belongs to one thread.
  */
 final class BackupStreamWriter<M> {
-    static final int MINUTES_MAX = 10;
+    static final int TIMEOUT_MINUTES = 10;
 
     private static final int CHUNK_BYTES = 256 << 10;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final ServerCallStreamObserver<M> out;
-    private final Function<ByteString, M> message;
-    private final long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES_MAX);
+    private final Function<ByteString, M> toMessage;
+    private final long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(TIMEOUT_MINUTES);
     private final List<RowChange> rows = new ArrayList<>();
     private int bytes;
 
     /**
      * Creates the writer.
      *
-     * @param message wraps a chunk of encoded rows in a response
+     * @param toMessage wraps a chunk of encoded rows in a response
      */
-    BackupStreamWriter(ServerCallStreamObserver<M> out, Function<ByteString, M> message) {
+    BackupStreamWriter(ServerCallStreamObserver<M> out, Function<ByteString, M> toMessage) {
         this.out = out;
-        this.message = message;
+        this.toMessage = toMessage;
     }
 
     void add(RowChange row) {
@@ -54,7 +54,7 @@ final class BackupStreamWriter<M> {
 
     private void flush() {
         if (!rows.isEmpty()) {
-            emit(message.apply(UnsafeByteOperations.unsafeWrap(RowCodec.encode(rows))));
+            emit(toMessage.apply(UnsafeByteOperations.unsafeWrap(RowCodec.encode(rows))));
             rows.clear();
             bytes = 0;
         }
@@ -63,14 +63,14 @@ final class BackupStreamWriter<M> {
     private void emit(M next) {
         while (!out.isReady() || out.isCancelled() || Thread.currentThread().isInterrupted()) {
             if (out.isCancelled() || Thread.currentThread().isInterrupted()) {
-                throw new HungUp();
+                throw new CallCancelledException();
             }
-            if (System.nanoTime() - endNanos > 0) {
+            if (System.nanoTime() - deadlineNanos > 0) {
                 throw Problem.of(
                                 Reason.OVERLOADED,
                                 "The backup was read too slowly: this node holds a snapshot for at most %d minutes. Read it"
                                         + " faster.",
-                                MINUTES_MAX)
+                                TIMEOUT_MINUTES)
                         .exception();
             }
             LockSupport.parkNanos(POLL_NANOS);
@@ -79,7 +79,7 @@ final class BackupStreamWriter<M> {
     }
 
     /** Thrown when the client has cancelled the call or the sending thread is interrupted. */
-    static final class HungUp extends RuntimeException {
+    static final class CallCancelledException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 }

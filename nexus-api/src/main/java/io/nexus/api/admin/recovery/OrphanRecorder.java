@@ -49,7 +49,7 @@ public final class OrphanRecorder implements FeedListener {
 
     /** A failure is logged: the copy has to be put right all the same. */
     @Override
-    public void onLeaving(StoreSnapshot rows, Branches branches) {
+    public void beforeBranchReplaced(StoreSnapshot rows, Branches branches) {
         Position left = rows.position();
         if (left.stream() == META_SEGMENT || branches.keeps(Cursor.at(left))) {
             return; // the others went through everything that is here

@@ -28,7 +28,7 @@ public final class AwaitedWrites implements RecordListener {
      * @param node the node that made the write
      */
     public record Write(String key, long hlc, UUID node) {
-        private boolean isIn(@Nullable Revision revision) {
+        private boolean isReflectedBy(@Nullable Revision revision) {
             return revision != null
                     && (revision.hlc() > hlc
                             || (revision.hlc() == hlc
@@ -40,15 +40,15 @@ public final class AwaitedWrites implements RecordListener {
      * Returns a future that completes with true once the write has arrived, or with false after the timeout. Reads the
      * disk on the calling thread.
      */
-    public CompletableFuture<Boolean> await(Write write, long nanos) {
-        if (isHere(write)) {
+    public CompletableFuture<Boolean> await(Write write, long timeoutNanos) {
+        if (hasArrived(write)) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> here = waiters.register(write.key, write, nanos);
-        if (isHere(write)) { // The write may have arrived before the registration.
+        CompletableFuture<Boolean> arrived = waiters.register(write.key, write, timeoutNanos);
+        if (hasArrived(write)) { // The write may have arrived before the registration.
             waiters.complete(write.key, awaited -> awaited.equals(write) ? Boolean.TRUE : null);
         }
-        return here;
+        return arrived;
     }
 
     /**
@@ -56,12 +56,12 @@ public final class AwaitedWrites implements RecordListener {
      * dropped. So if the record is absent, the write counts as applied when it is older than the replica's staleness
      * plus the maximum clock offset.
      */
-    private boolean isHere(Write write) {
+    private boolean hasArrived(Write write) {
         long staleness =
                 records.freshness().stalenessMillis(); // Read first, so that it bounds the age of the revision.
-        long asOfMillis = records.now() - staleness - records.lives().offsetMaxMillis();
+        long asOfMillis = records.now() - staleness - records.incarnation().offsetMaxMillis();
         Revision revision = records.store().get(write.key);
-        return revision == null ? staleness >= 0 && Hlc.millis(write.hlc) < asOfMillis : write.isIn(revision);
+        return revision == null ? staleness >= 0 && Hlc.millis(write.hlc) < asOfMillis : write.isReflectedBy(revision);
     }
 
     @Override
@@ -70,7 +70,7 @@ public final class AwaitedWrites implements RecordListener {
             return;
         }
         for (RecordBatch.Change change : batch.changes()) {
-            waiters.complete(change.key(), write -> write.isIn(change.after()) ? Boolean.TRUE : null);
+            waiters.complete(change.key(), write -> write.isReflectedBy(change.after()) ? Boolean.TRUE : null);
         }
     }
 }

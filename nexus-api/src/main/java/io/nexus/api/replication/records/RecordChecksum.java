@@ -17,19 +17,19 @@ public final class RecordChecksum {
     private static final int PAGE_BYTES = 64 << 10;
 
     private Digest digest = Digest.ZERO;
-    private long live;
+    private long liveCount;
 
     /**
      * Sums all revisions of a snapshot. Throws {@link io.nexus.crdt.CorruptBytes} if one cannot be decoded.
      *
-     * @param read receives the size in bytes of each revision
+     * @param bytesRead receives the size in bytes of each revision
      */
-    static RecordChecksum of(RecordSnapshot snapshot, IntConsumer read) {
+    static RecordChecksum of(RecordSnapshot snapshot, IntConsumer bytesRead) {
         RecordChecksum sum = new RecordChecksum();
         RecordSnapshot.Cursor all = snapshot.all();
         for (List<Revision> page = all.next(PAGE_BYTES); !page.isEmpty(); page = all.next(PAGE_BYTES)) {
             for (Revision revision : page) {
-                read.accept(RevisionCodec.encode(revision).length);
+                bytesRead.accept(RevisionCodec.encode(revision).length);
                 sum.add(revision);
             }
         }
@@ -39,20 +39,20 @@ public final class RecordChecksum {
     public void add(Revision revision) {
         if (revision.live()) {
             digest = digest.plus(revision.digest());
-            live++;
+            liveCount++;
         }
     }
 
     /** Returns true if no revision is missing, extra or altered. Call it after adding all revisions. */
-    public boolean isThatOf(RecordState state) {
-        return digest.equals(state.digest()) && live == state.live();
+    public boolean matches(RecordState state) {
+        return digest.equals(state.digest()) && liveCount == state.live();
     }
 
     /**
      * Corrects the replica's totals by the difference between this sum and the totals of the snapshot that was summed.
      * The replica may have applied more writes since that snapshot.
      */
-    void replace(RecordState then, RecordReplica replica) {
-        replica.recounted(digest.minus(then.digest()), live - then.live());
+    void correctTotals(RecordState snapshotState, RecordReplica replica) {
+        replica.recounted(digest.minus(snapshotState.digest()), liveCount - snapshotState.live());
     }
 }

@@ -13,22 +13,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Queues the bulk transfers of records from peers and runs them one at a time. Writer thread only. */
 final class RecordFetches {
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     /** A peer verifies all its records before it sends the first chunk of a correction, which can take minutes. */
-    private static final long SILENCE_BEFORE_CORRECTION_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long CORRECTION_IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final Records records;
     private final Peers peers;
     private final RecordMetrics metrics;
-    private final Consumer<RecordPull> ended;
-    private final Map<String, Extent> wanted = new LinkedHashMap<>();
+    private final Consumer<RecordPull> endListener;
+    private final Map<String, Scope> queued = new LinkedHashMap<>();
     private final Map<String, CompletableFuture<Boolean>> corrections = new HashMap<>();
     private @Nullable RecordPull pull;
     private boolean correcting;
     private boolean closed;
 
     /** The scope of a transfer. Each constant includes the ones before it. */
-    enum Extent {
+    enum Scope {
         MISSING,
         /** All revisions, to merge two replicas that differ when it is unknown which one is wrong. */
         EVERYTHING,
@@ -39,94 +39,94 @@ final class RecordFetches {
     /**
      * Creates an empty queue.
      *
-     * @param ended notified of each transfer that has ended, before the next one starts
+     * @param endListener notified of each transfer that has ended, before the next one starts
      */
-    RecordFetches(Records records, Peers peers, RecordMetrics metrics, Consumer<RecordPull> ended) {
+    RecordFetches(Records records, Peers peers, RecordMetrics metrics, Consumer<RecordPull> endListener) {
         this.records = records;
         this.peers = peers;
         this.metrics = metrics;
-        this.ended = ended;
+        this.endListener = endListener;
     }
 
-    void want(String peer, Extent extent) {
-        wanted.merge(peer, extent, (one, other) -> one.compareTo(other) > 0 ? one : other);
-        next();
+    void enqueue(String peer, Scope scope) {
+        queued.merge(peer, scope, (one, other) -> one.compareTo(other) > 0 ? one : other);
+        startNext();
     }
 
     /** Repairs the local replica from a peer that verifies its own first. Completes with true on success. */
     CompletableFuture<Boolean> correct(String peer) {
         CompletableFuture<Boolean> corrected = corrections.computeIfAbsent(peer, id -> new CompletableFuture<>());
-        want(peer, Extent.CORRECTION);
+        enqueue(peer, Scope.CORRECTION);
         return corrected;
     }
 
     /** Returns true if a transfer from the peer is running or queued. */
-    boolean concern(String peer) {
+    boolean isPending(String peer) {
         RecordPull running = pull;
-        return wanted.containsKey(peer) || (running != null && running.peer().equals(peer));
+        return queued.containsKey(peer) || (running != null && running.peer().equals(peer));
     }
 
-    boolean underWay() {
+    boolean isRunning() {
         return pull != null;
     }
 
     /** Abandons a transfer that has timed out and starts the next one. Must be called a few times a second. */
-    void look(long now) {
+    void tick(long now) {
         RecordPull running = pull;
-        long patience = correcting ? SILENCE_BEFORE_CORRECTION_NANOS : SILENCE_NANOS;
-        if (running != null && now - running.heardNanos() > patience) {
-            running.giveUp("the peer sent nothing within the timeout");
+        long timeoutNanos = correcting ? CORRECTION_IDLE_TIMEOUT_NANOS : IDLE_TIMEOUT_NANOS;
+        if (running != null && now - running.lastReceivedNanos() > timeoutNanos) {
+            running.abandon("the peer sent nothing within the timeout");
         }
-        next();
+        startNext();
     }
 
     void close() {
         closed = true;
         RecordPull running = pull;
         if (running != null) {
-            running.giveUp("the node is stopping");
+            running.abandon("the node is stopping");
         }
         corrections.values().forEach(waiting -> waiting.complete(false));
     }
 
-    private void next() {
-        if (pull != null || wanted.isEmpty() || closed) {
+    private void startNext() {
+        if (pull != null || queued.isEmpty() || closed) {
             return;
         }
-        Map.Entry<String, Extent> first = wanted.entrySet().iterator().next();
+        Map.Entry<String, Scope> first = queued.entrySet().iterator().next();
         String peer = first.getKey();
-        Extent extent = first.getValue();
-        wanted.remove(peer);
+        Scope scope = first.getValue();
+        queued.remove(peer);
         Channel channel = peers.bulk(peer);
         if (channel == null) {
-            answer(peer, extent, false);
+            completeCorrection(peer, scope, false);
             return;
         }
-        RecordPull begun = new RecordPull(peer, records, metrics, done -> over(done, extent));
-        pull = begun;
-        correcting = extent == Extent.CORRECTION;
-        begun.open(
+        RecordPull started = new RecordPull(peer, records, metrics, done -> onPullEnded(done, scope));
+        pull = started;
+        correcting = scope == Scope.CORRECTION;
+        started.open(
                 channel,
                 RecordCatchUp.newBuilder()
                         .setFrom(peers.selfId())
                         .setVector(
                                 RecordSyncMapper.bytes(records.replica().state().vector()))
-                        .setEverything(extent == Extent.EVERYTHING)
-                        .setCorrecting(extent == Extent.CORRECTION)
+                        .setEverything(scope == Scope.EVERYTHING)
+                        .setCorrecting(scope == Scope.CORRECTION)
                         .build());
     }
 
-    private void over(RecordPull done, Extent extent) {
+    private void onPullEnded(RecordPull done, Scope scope) {
         pull = null;
-        answer(done.peer(), extent, done.corrected());
+        completeCorrection(done.peer(), scope, done.corrected());
         if (!closed) {
-            ended.accept(done);
-            next();
+            endListener.accept(done);
+            startNext();
         }
     }
 
-    private void answer(String peer, Extent extent, boolean isCorrected) {
-        CompletableFuture<Boolean> waiting = extent == Extent.CORRECTION ? corrections.remove(peer) : null;
+    private void completeCorrection(String peer, Scope scope, boolean isCorrected) {
+        CompletableFuture<Boolean> waiting = scope == Scope.CORRECTION ? corrections.remove(peer) : null;
         if (waiting != null) {
             waiting.complete(isCorrected);
         }

@@ -18,29 +18,30 @@ import org.jspecify.annotations.Nullable;
  * send time bounds the staleness of the local replica (see {@link RecordFreshness}). Writer thread only.
  */
 final class RecordFollower {
-    private static final int IN_FLIGHT = 8;
-    private static final long QUESTION_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
+    private static final int WINDOW_FRAMES = 8;
+    private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
 
     private final String peer;
     private final Events events;
     private final InboundStream<RecordFollow, RecordFrame> call;
     private @Nullable Origin origin;
-    private @Nullable Statement said;
-    private long askedNanos;
-    private boolean asked;
+    private @Nullable Statement reportedState;
+    private long probeSentNanos;
+    private boolean probeInFlight;
 
     /** Called on the writer thread. */
     interface Events {
-        void frame(RecordFollower from, RecordFrame frame);
+        void onFrame(RecordFollower from, RecordFrame frame);
 
         /** The call has ended. {@code cause} is null if the peer completed it normally. */
-        void ended(RecordFollower from, @Nullable Throwable cause);
+        void onEnded(RecordFollower from, @Nullable Throwable cause);
     }
 
     RecordFollower(String peer, RecordThread thread, Events events) {
         this.peer = peer;
         this.events = events;
-        this.call = new InboundStream<>(IN_FLIGHT, 1, thread::offer, this::take, cause -> events.ended(this, cause));
+        this.call = new InboundStream<>(
+                WINDOW_FRAMES, 1, thread::offer, this::onFrame, cause -> events.onEnded(this, cause));
     }
 
     String peer() {
@@ -48,7 +49,7 @@ final class RecordFollower {
     }
 
     /** Returns the {@link System#nanoTime} of the peer's last frame. */
-    long heardNanos() {
+    long lastReceivedNanos() {
         return call.lastReceivedNanos();
     }
 
@@ -64,42 +65,42 @@ final class RecordFollower {
      * Returns the state that the peer last reported, or null if there is none or it diverges from the local replica.
      */
     @Nullable
-    Statement said() {
-        return said;
+    Statement reportedState() {
+        return reportedState;
     }
 
-    void said(@Nullable Statement statement) {
-        said = statement;
+    void reportedState(@Nullable Statement statement) {
+        reportedState = statement;
     }
 
     /** Returns the {@link System#nanoTime} at which the latest probe was sent. */
-    long askedNanos() {
-        return askedNanos;
+    long probeSentNanos() {
+        return probeSentNanos;
     }
 
     void open(Channel channel, RecordFollow request) {
-        asked = true;
-        askedNanos = System.nanoTime();
+        probeInFlight = true;
+        probeSentNanos = System.nanoTime();
         RecordSyncServiceGrpc.newStub(channel).follow(call).onNext(request);
     }
 
     /** Sends a probe, unless one is in flight or was sent recently. */
-    void ask() {
+    void probe() {
         long now = System.nanoTime();
-        if (!call.isClosed() && !asked && now - askedNanos >= QUESTION_NANOS) {
-            asked = true;
-            askedNanos = now;
+        if (!call.isClosed() && !probeInFlight && now - probeSentNanos >= PROBE_INTERVAL_NANOS) {
+            probeInFlight = true;
+            probeSentNanos = now;
             call.send(RecordFollow.getDefaultInstance());
         }
     }
 
-    void close(String why) {
-        call.cancel(why);
+    void close(String reason) {
+        call.cancel(reason);
     }
 
-    private void take(RecordFrame frame) {
+    private void onFrame(RecordFrame frame) {
         origin = RevisionCodec.decodeOrigin(frame.getOrigin().toByteArray());
-        asked &= !frame.getAnswers();
-        events.frame(this, frame);
+        probeInFlight &= !frame.getAnswers();
+        events.onFrame(this, frame);
     }
 }

@@ -36,13 +36,13 @@ public final class RecordFreshness {
      * The responses kept per member while the local replica is behind. When the list is full the newest is replaced,
      * because the oldest are caught up with first.
      */
-    private static final int PENDING_MAX = 8;
+    private static final int MAX_PENDING_RESPONSES = 8;
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-    private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Map<String, Member> members = new TreeMap<>();
-    private @Nullable Long rosterNanos;
+    private @Nullable Long membershipAsOfNanos;
     private volatile @Nullable Age age;
     private volatile boolean complete;
 
@@ -50,30 +50,30 @@ public final class RecordFreshness {
     private record Age(long asOfNanos, boolean alone) {}
 
     /** A response to a probe. {@code probeSentNanos} was taken before the probe was sent. */
-    private record Answer(VersionVector vector, boolean complete, long askedNanos) {}
+    private record ProbeResponse(VersionVector vector, boolean complete, long probeSentNanos) {}
 
     private static final class Member {
-        final List<Answer> pending = new ArrayList<>();
+        final List<ProbeResponse> pending = new ArrayList<>();
         /** The local replica contains every write that the member had at this time. */
         @Nullable
         Long asOfNanos;
 
-        boolean reached;
-        boolean reachedComplete;
-        boolean missed;
+        boolean caughtUp;
+        boolean caughtUpWithComplete;
+        boolean unavailable;
 
         Member(@Nullable Long asOfNanos) {
             this.asOfNanos = asOfNanos;
         }
 
-        void settle(VersionVector here) {
+        void update(VersionVector localVector) {
             // Check the newest first: if the member's disk was rolled back, an older response may never be covered.
             for (int i = pending.size() - 1; i >= 0; i--) {
-                Answer answer = pending.get(i);
-                if (here.covers(answer.vector)) {
-                    asOfNanos = answer.askedNanos;
-                    reached = true;
-                    reachedComplete |= answer.complete;
+                ProbeResponse response = pending.get(i);
+                if (localVector.covers(response.vector)) {
+                    asOfNanos = response.probeSentNanos;
+                    caughtUp = true;
+                    caughtUpWithComplete |= response.complete;
                     pending.subList(0, i + 1).clear();
                     return;
                 }
@@ -85,13 +85,13 @@ public final class RecordFreshness {
      * Updates the set of members. Must be called a few times a second.
      *
      * @param others all members except this node
-     * @param rosterNanos the time as of which that set was complete, or null if it is unknown
+     * @param membershipAsOfNanos the time as of which that set was complete, or null if it is unknown
      */
-    void roster(Set<String> others, @Nullable Long rosterNanos) {
+    void updateMembers(Set<String> others, @Nullable Long membershipAsOfNanos) {
         members.keySet().retainAll(others);
         // A new member joined after the previous membership list was current, so it has no writes from before then.
-        others.forEach(other -> members.computeIfAbsent(other, id -> new Member(this.rosterNanos)));
-        this.rosterNanos = rosterNanos == null ? this.rosterNanos : rosterNanos;
+        others.forEach(other -> members.computeIfAbsent(other, id -> new Member(this.membershipAsOfNanos)));
+        this.membershipAsOfNanos = membershipAsOfNanos == null ? this.membershipAsOfNanos : membershipAsOfNanos;
     }
 
     /**
@@ -99,40 +99,40 @@ public final class RecordFreshness {
      *
      * @param isComplete whether the member considers its own replica complete
      */
-    void answered(String peer, VersionVector vector, boolean isComplete, long askedNanos) {
+    void onProbeResponse(String peer, VersionVector vector, boolean isComplete, long probeSentNanos) {
         Member member = members.get(peer);
         if (member != null) {
-            if (member.pending.size() == PENDING_MAX) {
-                member.pending.remove(PENDING_MAX - 1);
+            if (member.pending.size() == MAX_PENDING_RESPONSES) {
+                member.pending.remove(MAX_PENDING_RESPONSES - 1);
             }
-            member.pending.add(new Answer(vector, isComplete, askedNanos));
+            member.pending.add(new ProbeResponse(vector, isComplete, probeSentNanos));
         }
     }
 
     /** Records that a member does not respond, or that its writes cannot be applied. */
-    void missed(String peer) {
+    void markUnavailable(String peer) {
         Member member = members.get(peer);
         if (member != null) {
-            member.missed = true;
+            member.unavailable = true;
         }
     }
 
     /**
      * Recomputes staleness and completeness. Call it after writes have arrived.
      *
-     * @param here the version vector of the local replica
+     * @param localVector the version vector of the local replica
      * @param wasComplete the persisted flag that the replica was complete before
      */
-    void settle(VersionVector here, boolean wasComplete) {
+    void update(VersionVector localVector, boolean wasComplete) {
         Collection<Member> all = members.values();
-        all.forEach(member -> member.settle(here));
+        all.forEach(member -> member.update(localVector));
         age = oldest();
-        complete |= all.stream().anyMatch(member -> member.reachedComplete)
-                || all.stream().allMatch(member -> member.reached || (wasComplete && member.missed));
+        complete |= all.stream().anyMatch(member -> member.caughtUpWithComplete)
+                || all.stream().allMatch(member -> member.caughtUp || (wasComplete && member.unavailable));
     }
 
     private @Nullable Age oldest() {
-        Long oldest = rosterNanos;
+        Long oldest = membershipAsOfNanos;
         for (Member member : members.values()) {
             Long asOf = member.asOfNanos;
             if (oldest == null || asOf == null) {
@@ -150,7 +150,7 @@ public final class RecordFreshness {
             return -1;
         }
         long nanos = known.alone ? 0 : Math.max(0, System.nanoTime() - known.asOfNanos);
-        return (nanos + MILLI - 1) / MILLI;
+        return (nanos + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
     }
 
     /** Returns true once the replica is complete. It then stays complete, although it may become stale. */

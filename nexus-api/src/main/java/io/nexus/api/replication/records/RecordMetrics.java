@@ -17,7 +17,7 @@ public final class RecordMetrics {
     private static final String QUEUE = "nexus_records_queue_length";
     private static final String OVERLOADED = "nexus_records_overloaded_total";
     private static final String RECEIVED = "nexus_records_received_total";
-    private static final String FUTURE = "nexus_records_future_stamps_total";
+    private static final String FUTURE_TIMESTAMPS = "nexus_records_future_stamps_total";
     private static final String DIVERGENCE = "nexus_records_divergence_total";
     private static final String CATCH_UPS = "nexus_records_catchups_total";
     private static final String DROPPED = "nexus_records_tombstones_dropped_total";
@@ -31,7 +31,7 @@ public final class RecordMetrics {
             entry(QUEUE, "Queued record writes"),
             entry(OVERLOADED, "Record writes rejected by a full queue"),
             entry(RECEIVED, "Record writes received from peers"),
-            entry(FUTURE, "Times a peer's writes were deferred because its clock is ahead, by peer"),
+            entry(FUTURE_TIMESTAMPS, "Times a peer's writes were deferred because its clock is ahead, by peer"),
             entry(DIVERGENCE, "Record replicas found corrupt, or different despite identical writes"),
             entry(CATCH_UPS, "Record transfers requested by this node, by kind"),
             entry(DROPPED, "Record tombstones dropped"),
@@ -89,8 +89,8 @@ public final class RecordMetrics {
         dropped.inc(count);
     }
 
-    void future(String peer) {
-        meters.counter(FUTURE, "peer", peer).inc();
+    void futureTimestamp(String peer) {
+        meters.counter(FUTURE_TIMESTAMPS, "peer", peer).inc();
     }
 
     void catchUp(String kind) {

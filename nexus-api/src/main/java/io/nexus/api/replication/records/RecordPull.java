@@ -18,36 +18,36 @@ import org.slf4j.LoggerFactory;
 /** The client side of one bulk transfer of revisions from a peer. Writer thread only. */
 final class RecordPull {
     private static final Logger LOG = LoggerFactory.getLogger(RecordPull.class);
-    private static final int IN_FLIGHT = 4;
+    private static final int WINDOW_CHUNKS = 4;
 
     private final String peer;
     private final Records records;
     private final RecordMetrics metrics;
-    private final Consumer<RecordPull> end;
+    private final Consumer<RecordPull> endListener;
     private final InboundStream<RecordCatchUp, RecordChunk> call;
     private @Nullable CatchUp catchUp;
     private CatchUp.@Nullable Kind kind;
-    private boolean over;
+    private boolean ended;
     private boolean complete;
 
     /**
      * Creates the transfer without starting it.
      *
-     * @param end notified once, on the writer thread, when the transfer has ended
+     * @param endListener notified once, on the writer thread, when the transfer has ended
      */
-    RecordPull(String peer, Records records, RecordMetrics metrics, Consumer<RecordPull> end) {
+    RecordPull(String peer, Records records, RecordMetrics metrics, Consumer<RecordPull> endListener) {
         this.peer = peer;
         this.records = records;
         this.metrics = metrics;
-        this.end = end;
-        this.call = new InboundStream<>(IN_FLIGHT, 1, records.thread()::offer, this::take, this::onEndedEarly);
+        this.endListener = endListener;
+        this.call = new InboundStream<>(WINDOW_CHUNKS, 1, records.thread()::offer, this::onChunk, this::onEndedEarly);
     }
 
     String peer() {
         return peer;
     }
 
-    long heardNanos() {
+    long lastReceivedNanos() {
         return call.lastReceivedNanos();
     }
 
@@ -69,37 +69,37 @@ final class RecordPull {
      * Cancels the transfer. The revisions received so far stay in the store, but count only after a later transfer
      * completes.
      */
-    void giveUp(String why) {
-        if (over) {
+    void abandon(String reason) {
+        if (ended) {
             return;
         }
-        over = true;
-        LOG.atInfo().addKeyValue("peer", peer).addKeyValue("why", why).log("Record transfer abandoned");
-        call.cancel(why);
-        end.accept(this);
+        ended = true;
+        LOG.atInfo().addKeyValue("peer", peer).addKeyValue("why", reason).log("Record transfer abandoned");
+        call.cancel(reason);
+        endListener.accept(this);
     }
 
     private void onEndedEarly(@Nullable Throwable cause) {
-        giveUp(cause == null ? "the transfer ended before its last chunk" : String.valueOf(cause.getMessage()));
+        abandon(cause == null ? "the transfer ended before its last chunk" : String.valueOf(cause.getMessage()));
     }
 
-    private void take(RecordChunk chunk) {
+    private void onChunk(RecordChunk chunk) {
         try {
             if (!apply(chunk)) {
-                metrics.future(peer);
-                giveUp("a write has a timestamp too far in the future; compare the clocks of the nodes");
+                metrics.futureTimestamp(peer);
+                abandon("a write has a timestamp too far in the future; compare the clocks of the nodes");
                 return;
             }
         } catch (CorruptBytes e) {
-            giveUp(String.valueOf(e.getMessage()));
+            abandon(String.valueOf(e.getMessage()));
             return;
         }
 
         if (chunk.getLast()) {
-            over = true;
+            ended = true;
             complete = true;
             call.detach();
-            end.accept(this);
+            endListener.accept(this);
         }
     }
 

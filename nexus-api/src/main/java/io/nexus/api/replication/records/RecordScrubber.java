@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class RecordScrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordScrubber.class);
     private static final long BYTES_PER_SECOND = 4L << 20;
-    private static final long CLOSE_SECONDS = 5;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final Records records;
     private final RecordMetrics metrics;
@@ -34,7 +34,7 @@ public final class RecordScrubber implements AutoCloseable {
     private final Consumer<Throwable> failure;
     private final ScheduledExecutorService thread =
             Threads.daemons("record-scrub").scheduler();
-    private volatile boolean damaged;
+    private volatile boolean corrupt;
 
     /**
      * Creates the scrubber without starting it.
@@ -51,21 +51,21 @@ public final class RecordScrubber implements AutoCloseable {
 
     public void start() {
         long nanos = interval.toNanos();
-        var unused = thread.scheduleWithFixedDelay(this::round, nanos, nanos, TimeUnit.NANOSECONDS);
+        var unused = thread.scheduleWithFixedDelay(this::scheduledScrub, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Returns the warnings for the node's status. */
     public List<String> warnings() {
-        if (!damaged) {
+        if (!corrupt) {
             return List.of();
         }
-        String what = "The records (subscribers, sessions, devices) on this node's disk are corrupt";
+        String problem = "The records (subscribers, sessions, devices) on this node's disk are corrupt";
         return List.of(
-                records.otherCopies().complete()
-                        ? what
+                records.redundancy().hasCoveringPeer()
+                        ? problem
                                 + ". Stop the node, delete the directory records in its data directory, and start it again."
                                 + " It will then copy the records from the other nodes."
-                        : what
+                        : problem
                                 + ", and no reachable node has them all. Do not delete them. Bring the other nodes back, or"
                                 + " restore the records from a backup; see docs/operations/disaster-recovery.md.");
     }
@@ -75,16 +75,16 @@ public final class RecordScrubber implements AutoCloseable {
     public void close() {
         thread.shutdownNow();
         try {
-            boolean unused = thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+            boolean unused = thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void round() {
+    private void scheduledScrub() {
         try {
-            boolean unused = read();
-        } catch (ReadRateLimiter.Interrupted e) {
+            boolean unused = scrub();
+        } catch (ReadRateLimiter.ScanInterruptedException e) {
             LOG.atDebug().log("Record scrub interrupted");
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("Record scrub cannot read the store");
@@ -93,13 +93,13 @@ public final class RecordScrubber implements AutoCloseable {
     }
 
     /** Scrubs once and repairs if needed, blocking until done. Returns true if the records are intact afterwards. */
-    boolean read() {
-        note(isIntact(false));
-        if (damaged && isCorrected()) {
-            note(true);
+    boolean scrub() {
+        updateState(isIntact(false));
+        if (corrupt && repair()) {
+            updateState(true);
             LOG.atInfo().log("Corrupt records on this node were repaired from another node");
         }
-        return !damaged;
+        return !corrupt;
     }
 
     /**
@@ -107,17 +107,17 @@ public final class RecordScrubber implements AutoCloseable {
      * although a repair succeeded, the digest itself is wrong and is recomputed. That happens when a write replaces a
      * corrupt row.
      */
-    private boolean isCorrected() {
-        boolean isAny = false;
-        for (UUID node : records.otherCopies().whole()) {
-            if (await(records.otherCopies().correctBy(node))) {
-                isAny = true;
+    private boolean repair() {
+        boolean anyRepaired = false;
+        for (UUID node : records.redundancy().coveringPeers()) {
+            if (await(records.redundancy().correctFrom(node))) {
+                anyRepaired = true;
                 if (isIntact(false)) {
                     return true;
                 }
             }
         }
-        return isAny && isIntact(true);
+        return anyRepaired && isIntact(true);
     }
 
     private static boolean await(CompletableFuture<Boolean> corrected) {
@@ -125,7 +125,7 @@ public final class RecordScrubber implements AutoCloseable {
             return corrected.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ReadRateLimiter.Interrupted();
+            throw new ReadRateLimiter.ScanInterruptedException();
         } catch (ExecutionException e) {
             LOG.atInfo().setCause(e).log("Record repair failed");
             return false;
@@ -141,12 +141,12 @@ public final class RecordScrubber implements AutoCloseable {
         try (RecordSnapshot snapshot = records.snapshot()) {
             RecordChecksum sum = RecordChecksum.of(snapshot, new ReadRateLimiter(BYTES_PER_SECOND));
             RecordState state = snapshot.state();
-            if (sum.isThatOf(state)) {
+            if (sum.matches(state)) {
                 return true;
             }
             return recount
                     && await(records.betweenWrites(() -> {
-                        sum.replace(state, records.replica());
+                        sum.correctTotals(state, records.replica());
                         return true;
                     }));
         } catch (CorruptBytes e) {
@@ -154,11 +154,11 @@ public final class RecordScrubber implements AutoCloseable {
         }
     }
 
-    private void note(boolean intact) {
-        if (!intact && !damaged) {
+    private void updateState(boolean intact) {
+        if (!intact && !corrupt) {
             metrics.diverged();
             LOG.atError().log("Records on this node's disk are corrupt");
         }
-        damaged = !intact;
+        corrupt = !intact;
     }
 }

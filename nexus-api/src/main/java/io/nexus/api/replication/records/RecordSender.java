@@ -32,15 +32,15 @@ final class RecordSender implements Runnable {
     }
 
     private void send() throws InterruptedException {
-        VersionVector theirs = RecordSyncMapper.vector(request.getVector());
+        VersionVector peerVector = RecordSyncMapper.vector(request.getVector());
         try (RecordSnapshot snapshot = records.store().snapshot()) {
             if (request.getCorrecting()) {
                 requireIntact(snapshot);
             }
             CatchUp.Kind kind = request.getCorrecting()
                     ? CatchUp.Kind.CORRECTION
-                    : RecordReplica.kindFor(snapshot.state(), theirs, request.getEverything());
-            RecordSnapshot.Cursor cursor = kind == CatchUp.Kind.NEWS ? snapshot.beyond(theirs) : snapshot.all();
+                    : RecordReplica.kindFor(snapshot.state(), peerVector, request.getEverything());
+            RecordSnapshot.Cursor cursor = kind == CatchUp.Kind.NEWS ? snapshot.beyond(peerVector) : snapshot.all();
             RecordChunk.Builder chunk = RecordChunk.newBuilder()
                     .setKind(RecordSyncMapper.kind(kind))
                     .setState(RecordSyncMapper.bytes(snapshot.state()));
@@ -57,7 +57,7 @@ final class RecordSender implements Runnable {
     private static void requireIntact(RecordSnapshot snapshot) {
         boolean isIntact;
         try {
-            isIntact = RecordChecksum.of(snapshot, bytes -> {}).isThatOf(snapshot.state());
+            isIntact = RecordChecksum.of(snapshot, bytes -> {}).matches(snapshot.state());
         } catch (CorruptBytes e) {
             isIntact = false;
         }

@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 public record RecordSettings(Duration syncInterval, Duration clockOffsetMax) {
     /** The maximum number of writes queued for the writer thread. */
-    static final int QUEUE_MAX = 4_096;
+    static final int MAX_QUEUED_WRITES = 4_096;
     /** The size of the buffer of recent local writes that peers stream from. */
     static final long TAIL_BYTES = 8L << 20;
 }

@@ -4,7 +4,7 @@ import io.grpc.Channel;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.RecordFollow;
 import io.nexus.api.peer.v1.RecordFrame;
-import io.nexus.api.replication.records.RecordFetches.Extent;
+import io.nexus.api.replication.records.RecordFetches.Scope;
 import io.nexus.crdt.CorruptBytes;
 import io.nexus.crdt.records.Origin;
 import io.nexus.crdt.records.RecordReplica;
@@ -36,73 +36,73 @@ import org.slf4j.LoggerFactory;
 public final class RecordSync implements AutoCloseable, RecordFollower.Events {
     private static final Logger LOG = LoggerFactory.getLogger(RecordSync.class);
     private static final long TICK_MILLIS = 250;
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
     /** A peer that is silent for this long counts as unavailable, so that completeness does not wait for it. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long UNAVAILABLE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * The minimum pause after a write with a future timestamp. A busy peer with a fast clock always has a write that is
      * nearly due, and each retry costs both sides a new call.
      */
-    private static final long PUT_OFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MIN_DEFERRAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long WARN_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long UNION_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final int COLLECT_MAX = 5_000;
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FULL_MERGE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final int MAX_TOMBSTONES_PER_CLEANUP = 5_000;
 
     private final Records records;
     private final Peers peers;
-    private final LongSupplier rosterAgeMillis;
+    private final LongSupplier membershipAgeMillis;
     private final RecordMetrics metrics;
-    private final long roundNanos;
+    private final long cleanupIntervalNanos;
     private final Map<String, RecordFollower> followers = new TreeMap<>();
-    private final Map<String, Long> notBefore = new HashMap<>();
-    private final Map<String, Long> unions = new HashMap<>();
+    private final Map<String, Long> retryAtNanos = new HashMap<>();
+    private final Map<String, Long> lastFullMergeNanos = new HashMap<>();
     private final RecordFetches fetches;
 
-    private long warnedNanos = System.nanoTime() - WARN_NANOS;
-    private long roundAt = System.nanoTime();
+    private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
+    private long nextCleanupNanos = System.nanoTime();
     private volatile boolean closed;
-    private volatile int followed;
+    private volatile int followedCount;
 
     /**
      * Creates the synchronizer without starting it.
      *
-     * @param rosterAgeMillis an upper bound on the age of the membership list, or -1 if it is unknown
+     * @param membershipAgeMillis an upper bound on the age of the membership list, or -1 if it is unknown
      */
     public RecordSync(
             Records records,
             Peers peers,
-            LongSupplier rosterAgeMillis,
+            LongSupplier membershipAgeMillis,
             RecordMetrics metrics,
             RecordSettings settings) {
         this.records = records;
         this.peers = peers;
-        this.rosterAgeMillis = rosterAgeMillis;
+        this.membershipAgeMillis = membershipAgeMillis;
         this.metrics = metrics;
-        this.fetches = new RecordFetches(records, peers, metrics, this::fetched);
-        this.roundNanos = settings.syncInterval().toNanos();
-        metrics.followed(() -> followed);
+        this.fetches = new RecordFetches(records, peers, metrics, this::onTransferEnded);
+        this.cleanupIntervalNanos = settings.syncInterval().toNanos();
+        metrics.followed(() -> followedCount);
     }
 
     /**
      * Starts following the peers, and blocks until the membership list has been read once.
      *
-     * @param founding the cluster is being bootstrapped, so the empty local replica is marked as having been complete
+     * @param bootstrapping the cluster is being bootstrapped, so the empty local replica is marked as having been complete
      */
-    public void start(boolean founding) {
+    public void start(boolean bootstrapping) {
         CompletableFuture.runAsync(
                         () -> {
-                            if (founding) {
-                                records.lives().becomeWhole(records.replica());
+                            if (bootstrapping) {
+                                records.incarnation().markComplete(records.replica());
                             }
                             tick();
                         },
                         records.thread())
                 .join();
         records.thread().every(TICK_MILLIS, this::tick);
-        records.otherCopies().serve(this::correct);
+        records.redundancy().setCorrector(this::correct);
     }
 
     /** Stops replicating from peers. The local records stay readable and writable. */
@@ -121,43 +121,45 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
             return;
         }
         long now = System.nanoTime();
-        long rosterAge = rosterAgeMillis.getAsLong(); // Read first, so that it bounds the age of the list.
-        Set<String> roster = peers.others().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
+        long membershipAge = membershipAgeMillis.getAsLong(); // Read first, so that it bounds the age of the list.
+        Set<String> members = peers.others().stream().map(NodeEntry::nodeId).collect(Collectors.toSet());
         for (RecordFollower follower : List.copyOf(followers.values())) {
-            if (!roster.contains(follower.peer())) {
+            if (!members.contains(follower.peer())) {
                 drop(follower, "the peer is no longer a cluster member", 0);
-            } else if (now - follower.heardNanos() > SILENCE_NANOS) {
+            } else if (now - follower.lastReceivedNanos() > IDLE_TIMEOUT_NANOS) {
                 drop(follower, "the peer sent nothing within the timeout", 0);
-            } else if (now - follower.heardNanos() > PATIENCE_NANOS) {
-                records.freshness().missed(follower.peer());
+            } else if (now - follower.lastReceivedNanos() > UNAVAILABLE_AFTER_NANOS) {
+                records.freshness().markUnavailable(follower.peer());
             } else {
-                follower.ask();
+                follower.probe();
             }
         }
-        roster.forEach(this::follow);
-        records.freshness().roster(roster, rosterAge < 0 ? null : now - TimeUnit.MILLISECONDS.toNanos(rosterAge));
-        settle();
-        Set<UUID> answering = followers.values().stream()
+        members.forEach(this::follow);
+        records.freshness()
+                .updateMembers(members, membershipAge < 0 ? null : now - TimeUnit.MILLISECONDS.toNanos(membershipAge));
+        updateFreshness();
+        Set<UUID> reachable = followers.values().stream()
                 .filter(follower -> follower.origin() != null)
                 .map(follower -> UUID.fromString(follower.peer()))
                 .collect(Collectors.toSet());
-        followed = answering.size();
-        records.otherCopies().look(records.replica().state().vector(), answering, now);
-        fetches.look(now);
-        Set<UUID> others = roster.stream().map(UUID::fromString).collect(Collectors.toSet());
-        records.lives().expect(others);
-        if (now - roundAt >= 0) {
-            roundAt = now + roundNanos;
-            round(others);
+        followedCount = reachable.size();
+        records.redundancy().update(records.replica().state().vector(), reachable, now);
+        fetches.tick(now);
+        Set<UUID> others = members.stream().map(UUID::fromString).collect(Collectors.toSet());
+        records.incarnation().checkConfirmations(others);
+        if (now - nextCleanupNanos >= 0) {
+            nextCleanupNanos = now + cleanupIntervalNanos;
+            cleanUp(others);
         }
     }
 
-    private void settle() {
+    private void updateFreshness() {
         RecordFreshness freshness = records.freshness();
         boolean wasComplete = freshness.complete();
-        freshness.settle(records.replica().state().vector(), records.lives().whole());
+        freshness.update(
+                records.replica().state().vector(), records.incarnation().wasComplete());
         if (freshness.complete() && !wasComplete) {
-            records.lives().becomeWhole(records.replica());
+            records.incarnation().markComplete(records.replica());
             LOG.atInfo().addKeyValue("records", records.state().live()).log("Record replica is complete");
         }
     }
@@ -166,11 +168,11 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
      * Drops old tombstones, and rewrites as local writes the revisions of aborted transfers that their origin has lost.
      * Runs once per sync interval.
      */
-    private void round(Set<UUID> others) {
+    private void cleanUp(Set<UUID> others) {
         RecordReplica replica = records.replica();
         // A running transfer may still deliver a write older than a tombstone that would be dropped now.
-        if (!fetches.underWay()) {
-            metrics.dropped(replica.collect(others, COLLECT_MAX, records.now()));
+        if (!fetches.isRunning()) {
+            metrics.dropped(replica.collect(others, MAX_TOMBSTONES_PER_CLEANUP, records.now()));
             records.publish(replica.adopt(others, records.now()));
         }
     }
@@ -178,9 +180,9 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
     /* --------------- following peers --------------- */
 
     private void follow(String peer) {
-        boolean waits = notBefore.getOrDefault(peer, Long.MIN_VALUE / 2) - System.nanoTime() > 0;
+        boolean backingOff = retryAtNanos.getOrDefault(peer, Long.MIN_VALUE / 2) - System.nanoTime() > 0;
         Channel channel = peers.live(peer);
-        if (followers.containsKey(peer) || waits || fetches.concern(peer) || channel == null) {
+        if (followers.containsKey(peer) || backingOff || fetches.isPending(peer) || channel == null) {
             return;
         }
         RecordFollower follower = new RecordFollower(peer, records.thread(), this);
@@ -199,65 +201,66 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
      *
      * @param pauseNanos the delay before the peer is followed again. If it is positive, the peer counts as unavailable.
      */
-    private void drop(RecordFollower follower, String why, long pauseNanos) {
+    private void drop(RecordFollower follower, String reason, long pauseNanos) {
         LOG.atDebug()
                 .addKeyValue("peer", follower.peer())
-                .addKeyValue("cause", why)
+                .addKeyValue("cause", reason)
                 .log("Stopped following a peer's records");
-        follower.close(why);
+        follower.close(reason);
         if (pauseNanos > 0) {
-            records.freshness().missed(follower.peer());
+            records.freshness().markUnavailable(follower.peer());
         }
         if (followers.remove(follower.peer(), follower)) {
-            notBefore.put(follower.peer(), System.nanoTime() + pauseNanos);
+            retryAtNanos.put(follower.peer(), System.nanoTime() + pauseNanos);
         }
     }
 
     @Override
-    public void ended(RecordFollower from, @Nullable Throwable cause) {
-        drop(from, String.valueOf(cause), PAUSE_NANOS);
+    public void onEnded(RecordFollower from, @Nullable Throwable cause) {
+        drop(from, String.valueOf(cause), RETRY_DELAY_NANOS);
     }
 
     @Override
-    public void frame(RecordFollower from, RecordFrame frame) {
+    public void onFrame(RecordFollower from, RecordFrame frame) {
         try {
             if (frame.getTooOld()) {
-                fetches.want(from.peer(), Extent.MISSING);
+                fetches.enqueue(from.peer(), Scope.MISSING);
                 drop(from, "the peer's buffer no longer has the next write", 0);
                 return;
             }
             if (frame.getWritesCount() > 0) {
-                take(from, frame);
+                applyWrites(from, frame);
             }
             if (!frame.getState().isEmpty()) {
                 Statement statement =
                         new Statement(UUID.fromString(from.peer()), RecordSyncMapper.state(frame.getState()));
-                from.said(records.replica().diverges(statement) ? null : statement);
-                heard(from.peer(), statement);
+                from.reportedState(records.replica().diverges(statement) ? null : statement);
+                onPeerState(from.peer(), statement);
             }
-            Statement said = from.said();
-            if (frame.getAnswers() && said != null) {
+            Statement reported = from.reportedState();
+            if (frame.getAnswers() && reported != null) {
                 records.freshness()
-                        .answered(from.peer(), said.state().vector(), frame.getComplete(), from.askedNanos());
-                settle();
+                        .onProbeResponse(
+                                from.peer(), reported.state().vector(), frame.getComplete(), from.probeSentNanos());
+                updateFreshness();
             }
         } catch (CorruptBytes e) {
             LOG.atWarn()
                     .addKeyValue("peer", from.peer())
                     .addKeyValue("cause", e.getMessage())
                     .log("Received corrupt records");
-            drop(from, "the peer sent corrupt data", PAUSE_NANOS);
+            drop(from, "the peer sent corrupt data", RETRY_DELAY_NANOS);
         }
     }
 
-    private void take(RecordFollower from, RecordFrame frame) {
+    private void applyWrites(RecordFollower from, RecordFrame frame) {
         Origin origin = RevisionCodec.decodeOrigin(frame.getOrigin().toByteArray());
         List<Revision> writes = RecordSyncMapper.writes(frame);
         metrics.received(writes.size());
         switch (records.replica().tail(origin, frame.getPrev(), writes, records.now())) {
             case APPLIED -> {}
             case GAP -> drop(from, "the peer's writes have a gap", 0);
-            case FUTURE -> putOff(from, records.replica().dueInMillis(writes, records.now()));
+            case FUTURE -> defer(from, records.replica().dueInMillis(writes, records.now()));
         }
     }
 
@@ -265,69 +268,69 @@ public final class RecordSync implements AutoCloseable, RecordFollower.Events {
      * Pauses a peer whose writes have future timestamps. The pause is as short as possible, because a local write to
      * the same record during the pause would lose against the deferred write although it was made later.
      */
-    private void putOff(RecordFollower from, long dueInMillis) {
-        metrics.future(from.peer());
+    private void defer(RecordFollower from, long dueInMillis) {
+        metrics.futureTimestamp(from.peer());
         long now = System.nanoTime();
-        if (now - warnedNanos > WARN_NANOS) {
+        if (now - warnedNanos > WARNING_INTERVAL_NANOS) {
             warnedNanos = now;
             LOG.atWarn()
                     .addKeyValue("peer", from.peer())
                     .log("A peer's clock is ahead; its record writes are deferred until they are due");
         }
         long dueNanos = TimeUnit.MILLISECONDS.toNanos(dueInMillis);
-        long pauseNanos = Math.max(PUT_OFF_NANOS, Math.min(dueNanos, PAUSE_NANOS));
+        long pauseNanos = Math.max(MIN_DEFERRAL_NANOS, Math.min(dueNanos, RETRY_DELAY_NANOS));
         drop(from, "a write has a future timestamp", pauseNanos);
         records.thread().after(pauseNanos, this::tick);
     }
 
     /* --------------- peer state reports --------------- */
 
-    private void heard(String peer, Statement statement) {
+    private void onPeerState(String peer, Statement statement) {
         RecordReplica replica = records.replica();
         replica.heard(statement);
-        records.otherCopies().heard(statement);
+        records.redundancy().onPeerState(statement);
         if (replica.wasSetBack(statement)) {
             LOG.atWarn()
                     .addKeyValue("peer", peer)
                     .log("A peer has record writes from this node that are missing locally");
-            records.renew();
+            records.renewIncarnation();
         } else {
-            records.lives().agrees(statement.node());
+            records.incarnation().confirm(statement.node());
         }
-        if (replica.diverges(statement) && unionIsDue(peer)) {
+        if (replica.diverges(statement) && isFullMergeDue(peer)) {
             metrics.diverged();
             LOG.atError()
                     .addKeyValue("peer", peer)
                     .log("Record replicas differ despite identical writes; fetching all records from the peer");
-            fetches.want(peer, Extent.EVERYTHING);
+            fetches.enqueue(peer, Scope.EVERYTHING);
             return;
         }
         VersionVector missing = replica.missing(statement);
-        if (!missing.seqs().keySet().stream().allMatch(this::comesDirectly)) {
-            fetches.want(peer, Extent.MISSING);
+        if (!missing.seqs().keySet().stream().allMatch(this::isFollowed)) {
+            fetches.enqueue(peer, Scope.MISSING);
         }
     }
 
-    private boolean unionIsDue(String peer) {
+    private boolean isFullMergeDue(String peer) {
         long now = System.nanoTime();
-        Long last = unions.get(peer);
-        boolean due = last == null || now - last > UNION_NANOS;
+        Long last = lastFullMergeNanos.get(peer);
+        boolean due = last == null || now - last > FULL_MERGE_INTERVAL_NANOS;
         if (due) {
-            unions.put(peer, now);
+            lastFullMergeNanos.put(peer, now);
         }
         return due;
     }
 
-    private boolean comesDirectly(Origin origin) {
+    private boolean isFollowed(Origin origin) {
         return followers.values().stream().anyMatch(follower -> origin.equals(follower.origin()));
     }
 
     /* --------------- bulk transfers --------------- */
 
-    private void fetched(RecordPull done) {
+    private void onTransferEnded(RecordPull done) {
         if (!done.complete()) {
-            notBefore.put(done.peer(), System.nanoTime() + PAUSE_NANOS);
-            records.freshness().missed(done.peer());
+            retryAtNanos.put(done.peer(), System.nanoTime() + RETRY_DELAY_NANOS);
+            records.freshness().markUnavailable(done.peer());
         }
         follow(done.peer());
     }

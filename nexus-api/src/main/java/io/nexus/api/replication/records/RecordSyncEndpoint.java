@@ -27,14 +27,14 @@ import org.slf4j.LoggerFactory;
 /** Serves the local records to peers. One thread serves all Follow calls, and at most two serve bulk transfers. */
 public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordSyncEndpoint.class);
-    private static final int SESSIONS_MAX = 64;
+    private static final int MAX_FOLLOWERS = 64;
     private static final int BULK_THREADS = 2;
     private static final long TICK_MILLIS = 250;
-    private static final long CLOSE_SECONDS = 5;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final Records records;
     private final RecordSettings settings;
-    private final Set<RecordTailSender> sessions = ConcurrentHashMap.newKeySet();
+    private final Set<RecordTailSender> senders = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService serving =
             Threads.named("records-serve").scheduler();
     private final ExecutorService bulk = Threads.named("records-bulk").onDemandPool(BULK_THREADS);
@@ -51,13 +51,13 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
     }
 
     private void tick() {
-        for (RecordTailSender session : sessions) {
+        for (RecordTailSender sender : senders) {
             try {
-                session.tick();
+                sender.tick();
             } catch (RuntimeException e) {
                 LOG.atWarn().setCause(e).log("Dropped a record follower after an unexpected failure");
-                sessions.remove(session);
-                session.close();
+                senders.remove(sender);
+                sender.close();
             }
         }
     }
@@ -65,34 +65,34 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
     @Override
     public StreamObserver<RecordFollow> follow(StreamObserver<RecordFrame> responses) {
         ServerCallStreamObserver<RecordFrame> out = (ServerCallStreamObserver<RecordFrame>) responses;
-        Questions questions = new Questions(out);
-        out.setOnReadyHandler(questions::ready);
-        out.setOnCancelHandler(questions::end);
-        out.setOnCloseHandler(questions::end); // Also runs when this node ends the call.
-        return questions;
+        FollowRequests requests = new FollowRequests(out);
+        out.setOnReadyHandler(requests::ready);
+        out.setOnCancelHandler(requests::end);
+        out.setOnCloseHandler(requests::end); // Also runs when this node ends the call.
+        return requests;
     }
 
     /**
      * Handles the requests of one Follow call. The first opens the stream, and each later one is a probe. Called on one
      * gRPC thread at a time.
      */
-    private final class Questions implements StreamObserver<RecordFollow> {
+    private final class FollowRequests implements StreamObserver<RecordFollow> {
         private final ServerCallStreamObserver<RecordFrame> out;
-        private @Nullable RecordTailSender session;
+        private @Nullable RecordTailSender sender;
 
-        Questions(ServerCallStreamObserver<RecordFrame> out) {
+        FollowRequests(ServerCallStreamObserver<RecordFrame> out) {
             this.out = out;
         }
 
         @Override
-        public void onNext(RecordFollow question) {
-            RecordTailSender open = session;
+        public void onNext(RecordFollow request) {
+            RecordTailSender open = sender;
             if (open != null) {
-                open.ask();
-            } else if (sessions.size() >= SESSIONS_MAX || serving.isShutdown()) {
+                open.onProbe();
+            } else if (senders.size() >= MAX_FOLLOWERS || serving.isShutdown()) {
                 out.onError(status(Status.UNAVAILABLE, "This node has too many record followers, or it is stopping."));
             } else {
-                open(question);
+                open(request);
             }
         }
 
@@ -100,8 +100,8 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
             try {
                 RecordTailSender opened = new RecordTailSender(
                         records, RecordSyncMapper.vector(first.getVector()), out, serving, settings);
-                session = opened;
-                sessions.add(opened);
+                sender = opened;
+                senders.add(opened);
                 opened.open();
             } catch (CorruptBytes e) {
                 out.onError(status(Status.INVALID_ARGUMENT, "The version vector is corrupt: " + e.getMessage()));
@@ -109,14 +109,14 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
         }
 
         void ready() {
-            RecordTailSender open = session;
+            RecordTailSender open = sender;
             if (open != null) {
                 open.wake();
             }
         }
 
         void end() {
-            RecordTailSender open = session;
+            RecordTailSender open = sender;
             if (open != null) {
                 RecordSyncEndpoint.this.end(open);
             }
@@ -135,13 +135,13 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
 
     /** Returns the number of open Follow calls. */
     int followers() {
-        return sessions.size();
+        return senders.size();
     }
 
-    private void end(RecordTailSender session) {
-        sessions.remove(session);
+    private void end(RecordTailSender sender) {
+        senders.remove(sender);
         try {
-            serving.execute(session::close);
+            serving.execute(sender::close);
         } catch (RejectedExecutionException e) {
             LOG.atDebug().log("A record follower disconnected while the node was stopping");
         }
@@ -166,10 +166,10 @@ public final class RecordSyncEndpoint extends RecordSyncServiceGrpc.RecordSyncSe
             return;
         }
         serving.execute(
-                () -> sessions.forEach(session -> session.fail(status(Status.UNAVAILABLE, "The node is stopping."))));
+                () -> senders.forEach(sender -> sender.fail(status(Status.UNAVAILABLE, "The node is stopping."))));
         serving.shutdown();
         bulk.shutdownNow(); // Transfers hold snapshots of a store that is about to be closed.
-        Threads.awaitTermination(serving, CLOSE_SECONDS, "records-serve");
-        Threads.awaitTermination(bulk, CLOSE_SECONDS, "records-bulk");
+        Threads.awaitTermination(serving, CLOSE_TIMEOUT_SECONDS, "records-serve");
+        Threads.awaitTermination(bulk, CLOSE_TIMEOUT_SECONDS, "records-bulk");
     }
 }

@@ -58,7 +58,7 @@ final class RecordSyncMapper {
             crc.update(bytes);
             writes.add(RevisionCodec.decode(bytes));
         }
-        require((int) crc.getValue() == frame.getCrc32C());
+        requireChecksum((int) crc.getValue() == frame.getCrc32C());
         return writes;
     }
 
@@ -77,11 +77,11 @@ final class RecordSyncMapper {
         byte[] bytes = chunk.getRevisions().toByteArray();
         CRC32C crc = new CRC32C();
         crc.update(bytes);
-        require((int) crc.getValue() == chunk.getCrc32C());
+        requireChecksum((int) crc.getValue() == chunk.getCrc32C());
         return RevisionCodec.decodeAll(bytes);
     }
 
-    private static void require(boolean intact) {
+    private static void requireChecksum(boolean intact) {
         if (!intact) {
             throw new CorruptBytes("The received records do not match their checksum.");
         }

@@ -13,45 +13,45 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * The server side of one Follow call. It streams this node's own record writes from a cursor, reports the replica's
- * state periodically, and responds to probes. All methods except {@link #wake}, {@link #open} and {@link #ask} run on
+ * state periodically, and responds to probes. All methods except {@link #wakeCallback}, {@link #open} and {@link #onProbe} run on
  * the serving thread.
  */
 final class RecordTailSender extends LiveStreamSender<RecordFrame> {
     private static final int FRAME_BYTES = 64 << 10;
 
     private final Records records;
-    private final VersionVector theirs;
-    private final long statementNanos;
-    private final Runnable wake = this::wake;
-    private volatile boolean asked = true;
-    private long saidNanos;
-    private RecordState said = RecordState.EMPTY;
-    private boolean saidOnce;
+    private final VersionVector peerVector;
+    private final long reportIntervalNanos;
+    private final Runnable wakeCallback = this::wake;
+    private volatile boolean probePending = true;
+    private long lastReportNanos;
+    private RecordState lastReported = RecordState.EMPTY;
+    private boolean hasReported;
     private OwnTail tail;
     private long cursor;
 
     RecordTailSender(
             Records records,
-            VersionVector theirs,
+            VersionVector peerVector,
             ServerCallStreamObserver<RecordFrame> out,
             ScheduledExecutorService serving,
             RecordSettings settings) {
         super(out, serving);
         this.records = records;
-        this.theirs = theirs;
-        this.statementNanos = settings.syncInterval().toNanos();
+        this.peerVector = peerVector;
+        this.reportIntervalNanos = settings.syncInterval().toNanos();
         this.tail = records.tail();
-        this.cursor = theirs.seq(tail.origin());
+        this.cursor = peerVector.seq(tail.origin());
     }
 
     void open() {
-        records.addWake(wake);
+        records.addWakeCallback(wakeCallback);
         wake();
     }
 
     /** Registers a probe from the peer, which sends no other until it gets the response. Any thread; does not block. */
-    void ask() {
-        asked = true;
+    void onProbe() {
+        probePending = true;
         wake();
     }
 
@@ -60,15 +60,15 @@ final class RecordTailSender extends LiveStreamSender<RecordFrame> {
         while (canSend() && sendWrites()) {
             // Continue until the transport is full or all writes are sent.
         }
-        sayIfDue();
+        reportIfDue();
     }
 
     /** Sends one frame of writes. Returns true if there may be more. */
     private boolean sendWrites() {
-        OwnTail now = records.tail();
-        if (now != tail) {
-            tail = now;
-            cursor = theirs.seq(now.origin());
+        OwnTail current = records.tail();
+        if (current != tail) {
+            tail = current;
+            cursor = peerVector.seq(current.origin());
         }
         List<byte[]> writes = tail.read(cursor, FRAME_BYTES);
         if (writes == null) {
@@ -86,27 +86,29 @@ final class RecordTailSender extends LiveStreamSender<RecordFrame> {
         return true;
     }
 
-    private void sayIfDue() {
+    private void reportIfDue() {
         if (!canSend()) {
             return;
         }
         long now = System.nanoTime();
-        boolean answers = asked;
+        boolean respondsToProbe = probePending;
         boolean complete = records.freshness().complete();
         RecordState state = records.state(); // Read after the probe flag, to include all writes acknowledged before it.
-        boolean says = !saidOnce || (answers && state != said) || now - saidNanos >= statementNanos;
-        if (!says && !answers) {
+        boolean reportsState = !hasReported
+                || (respondsToProbe && state != lastReported)
+                || now - lastReportNanos >= reportIntervalNanos;
+        if (!reportsState && !respondsToProbe) {
             return;
         }
-        RecordFrame.Builder frame = frame().setAnswers(answers).setComplete(complete);
-        if (says) {
-            saidOnce = true;
-            saidNanos = now;
-            said = state;
+        RecordFrame.Builder frame = frame().setAnswers(respondsToProbe).setComplete(complete);
+        if (reportsState) {
+            hasReported = true;
+            lastReportNanos = now;
+            lastReported = state;
             frame.setState(RecordSyncMapper.bytes(state));
         }
-        if (answers) {
-            asked = false;
+        if (respondsToProbe) {
+            probePending = false;
         }
         emit(frame.build());
     }
@@ -125,6 +127,6 @@ final class RecordTailSender extends LiveStreamSender<RecordFrame> {
 
     @Override
     protected void onClose() {
-        records.removeWake(wake);
+        records.removeWakeCallback(wakeCallback);
     }
 }

@@ -16,15 +16,15 @@ import org.slf4j.LoggerFactory;
  */
 final class RecordThread implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(RecordThread.class);
-    private static final long END_SECONDS = 10;
+    private static final long SHUTDOWN_TIMEOUT_SECONDS = 10;
 
     private final ScheduledExecutorService executor = Threads.named("records").scheduler();
-    private final Consumer<Throwable> failure;
+    private final Consumer<Throwable> failureHandler;
     private boolean failed;
-    private boolean ended;
+    private boolean stopped;
 
-    RecordThread(Consumer<Throwable> failure) {
-        this.failure = failure;
+    RecordThread(Consumer<Throwable> failureHandler) {
+        this.failureHandler = failureHandler;
     }
 
     /** Queues a task. Throws {@link RejectedExecutionException} after shutdown. */
@@ -63,7 +63,7 @@ final class RecordThread implements Executor {
             task.run();
         } catch (RuntimeException | Error e) {
             failed = true;
-            failure.accept(e);
+            failureHandler.accept(e);
         }
     }
 
@@ -71,15 +71,15 @@ final class RecordThread implements Executor {
      * Runs the queued tasks and then {@code last}, unless a task has failed, and waits for the thread to stop. Returns
      * false if shutdown had already begun.
      */
-    synchronized boolean end(Runnable last) {
-        if (ended) {
+    synchronized boolean shutDown(Runnable last) {
+        if (stopped) {
             return false;
         }
-        ended = true;
+        stopped = true;
         execute(last);
         executor.shutdown();
         try {
-            if (!executor.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
+            if (!executor.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 executor.shutdownNow();
             }
         } catch (InterruptedException e) {

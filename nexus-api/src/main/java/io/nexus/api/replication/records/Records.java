@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * process.
  */
 public final class Records implements AutoCloseable {
-    private static final int GROUP_MAX = 256;
+    private static final int MAX_WRITES_PER_COMMIT = 256;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final String nodeId;
@@ -46,15 +46,15 @@ public final class Records implements AutoCloseable {
     private final RecordMetrics metrics;
     private final InstantSource time;
     private final RecordThread thread;
-    private final WriterIncarnation lives;
-    private final RecordRedundancyCheck otherCopies = new RecordRedundancyCheck();
+    private final WriterIncarnation incarnation;
+    private final RecordRedundancyCheck redundancy = new RecordRedundancyCheck();
     private final RecordFreshness freshness = new RecordFreshness();
     private final RecordReplica replica;
-    private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
+    private final Queue<QueuedWrite> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final List<RecordListener> listeners = new CopyOnWriteArrayList<>();
-    private final List<Runnable> wakes = new CopyOnWriteArrayList<>();
+    private final List<Runnable> wakeCallbacks = new CopyOnWriteArrayList<>();
     private volatile OwnTail tail;
 
     /**
@@ -71,7 +71,7 @@ public final class Records implements AutoCloseable {
             InstantSource time,
             Consumer<Throwable> failure) {}
 
-    private record Waiting(RecordWrite write, long sinceNanos, CompletableFuture<Written> answer) {}
+    private record QueuedWrite(RecordWrite write, long queuedNanos, CompletableFuture<Written> result) {}
 
     /**
      * A durable write.
@@ -88,8 +88,8 @@ public final class Records implements AutoCloseable {
         this.metrics = setup.metrics();
         this.time = setup.time();
         this.thread = new RecordThread(setup.failure());
-        this.lives = new WriterIncarnation(store, UUID.fromString(nodeId), setup.settings(), time);
-        this.replica = lives.open(new NotifyingRecordStore(store, metrics, this::changed));
+        this.incarnation = new WriterIncarnation(store, UUID.fromString(nodeId), setup.settings(), time);
+        this.replica = incarnation.open(new NotifyingRecordStore(store, metrics, this::changed));
         this.tail = newTail();
         metrics.gauges(() -> store.state().live(), queued::get, freshness::stalenessMillis);
     }
@@ -182,7 +182,7 @@ public final class Records implements AutoCloseable {
     /* --------------- writing --------------- */
 
     public CompletableFuture<Written> write(RecordWrite write) {
-        if (queued.incrementAndGet() > RecordSettings.QUEUE_MAX) {
+        if (queued.incrementAndGet() > RecordSettings.MAX_QUEUED_WRITES) {
             queued.decrementAndGet();
             metrics.overloaded();
             return CompletableFuture.failedFuture(Problem.retry(
@@ -191,10 +191,10 @@ public final class Records implements AutoCloseable {
                             "This node's queue of record writes is full. Retry later, or use another node.")
                     .exception());
         }
-        Waiting waiting = new Waiting(write, System.nanoTime(), new CompletableFuture<>());
-        queue.add(waiting);
+        QueuedWrite pending = new QueuedWrite(write, System.nanoTime(), new CompletableFuture<>());
+        queue.add(pending);
         schedule();
-        return waiting.answer();
+        return pending.result();
     }
 
     private void schedule() {
@@ -205,58 +205,58 @@ public final class Records implements AutoCloseable {
             thread.execute(this::drain);
         } catch (RejectedExecutionException e) {
             scheduled.set(false);
-            refuseAll();
+            rejectQueuedWrites();
         }
     }
 
     private void drain() {
         scheduled.set(false);
-        Queue<Waiting> group = new ArrayDeque<>();
-        while (group.size() < GROUP_MAX) {
-            Waiting next = queue.poll();
+        Queue<QueuedWrite> batch = new ArrayDeque<>();
+        while (batch.size() < MAX_WRITES_PER_COMMIT) {
+            QueuedWrite next = queue.poll();
             if (next == null) {
                 break;
             }
-            group.add(next);
+            batch.add(next);
         }
-        queued.addAndGet(-group.size());
-        if (!group.isEmpty()) {
-            apply(group);
+        queued.addAndGet(-batch.size());
+        if (!batch.isEmpty()) {
+            apply(batch);
         }
         if (!queue.isEmpty()) {
             schedule();
         }
     }
 
-    private void apply(Queue<Waiting> group) {
-        if (!lives.proven()) {
-            renew();
+    private void apply(Queue<QueuedWrite> batch) {
+        if (!incarnation.isSafeToUse()) {
+            renewIncarnation();
         }
-        List<Runnable> answers = new ArrayList<>();
+        List<Runnable> completions = new ArrayList<>();
         List<Revision> written = new ArrayList<>();
-        for (Waiting waiting : group) {
+        for (QueuedWrite pending : batch) {
             try {
-                Written done = decide(waiting.write());
+                Written done = applyOne(pending.write());
                 written.add(done.revision());
-                answers.add(() -> {
-                    metrics.written(System.nanoTime() - waiting.sinceNanos());
-                    waiting.answer().complete(done);
+                completions.add(() -> {
+                    metrics.written(System.nanoTime() - pending.queuedNanos());
+                    pending.result().complete(done);
                 });
             } catch (ProblemException e) {
-                answers.add(() -> waiting.answer().completeExceptionally(e));
+                completions.add(() -> pending.result().completeExceptionally(e));
             }
         }
         replica.commit(true);
         publish(written);
-        answers.forEach(Runnable::run);
+        completions.forEach(Runnable::run);
     }
 
-    private Written decide(RecordWrite write) {
+    private Written applyOne(RecordWrite write) {
         Revision before = replica.current(write.key());
         byte[] value = write.value().apply(before);
-        Revision written = value == null || write.stamp() == RecordWrite.NEW
+        Revision written = value == null || write.timestamp() == RecordWrite.NEW
                 ? replica.write(write.key(), value, time.millis())
-                : replica.restore(write.key(), value, write.stamp(), time.millis());
+                : replica.restore(write.key(), value, write.timestamp(), time.millis());
         if (written == null) {
             throw Problem.of(Reason.VERSION_MISMATCH, "A newer write of %s exists.", write.key())
                     .exception();
@@ -274,12 +274,12 @@ public final class Records implements AutoCloseable {
         return replica;
     }
 
-    WriterIncarnation lives() {
-        return lives;
+    WriterIncarnation incarnation() {
+        return incarnation;
     }
 
-    RecordRedundancyCheck otherCopies() {
-        return otherCopies;
+    RecordRedundancyCheck redundancy() {
+        return redundancy;
     }
 
     long now() {
@@ -287,17 +287,17 @@ public final class Records implements AutoCloseable {
     }
 
     /** Switches this node to a new writer incarnation. */
-    void renew() {
-        lives.renew(replica);
+    void renewIncarnation() {
+        incarnation.renew(replica);
         tail = newTail();
-        wake();
+        wakeSenders();
     }
 
     /** Makes local writes available to peers. They must be durable already. */
     void publish(List<Revision> written) {
         if (!written.isEmpty()) {
             written.forEach(tail::append);
-            wake();
+            wakeSenders();
         }
     }
 
@@ -307,20 +307,20 @@ public final class Records implements AutoCloseable {
     }
 
     /** Registers a callback that runs when there is something new to send to peers. It must not block. Any thread. */
-    void addWake(Runnable wake) {
-        wakes.add(wake);
+    void addWakeCallback(Runnable callback) {
+        wakeCallbacks.add(callback);
     }
 
-    void removeWake(Runnable wake) {
-        wakes.remove(wake);
+    void removeWakeCallback(Runnable callback) {
+        wakeCallbacks.remove(callback);
     }
 
     RecordDisk store() {
         return store;
     }
 
-    private void wake() {
-        wakes.forEach(Runnable::run);
+    private void wakeSenders() {
+        wakeCallbacks.forEach(Runnable::run);
     }
 
     private OwnTail newTail() {
@@ -330,21 +330,21 @@ public final class Records implements AutoCloseable {
 
     private void changed(RecordBatch batch) {
         listeners.forEach(listener -> listener.changed(batch));
-        wake();
+        wakeSenders();
     }
 
     /** Finishes the tasks queued on the writer thread and records a clean shutdown on disk. Blocks. Idempotent. */
     @Override
     public void close() {
-        if (thread.end(() -> lives.endInOrder(replica))) {
-            refuseAll();
+        if (thread.shutDown(() -> incarnation.recordCleanShutdown(replica))) {
+            rejectQueuedWrites();
             store.close();
         }
     }
 
-    private void refuseAll() {
-        for (Waiting waiting = queue.poll(); waiting != null; waiting = queue.poll()) {
-            waiting.answer()
+    private void rejectQueuedWrites() {
+        for (QueuedWrite pending = queue.poll(); pending != null; pending = queue.poll()) {
+            pending.result()
                     .completeExceptionally(
                             Problem.retry(Reason.NODE_STARTING, RETRY_AFTER, "This node is stopping. Use another node.")
                                     .exception());

@@ -33,10 +33,10 @@ final class WriterIncarnation {
     private final RecordSettings settings;
     private final InstantSource time;
     private final SecureRandom random = new SecureRandom();
-    private final Set<UUID> agreed = new TreeSet<>();
+    private final Set<UUID> confirmedBy = new TreeSet<>();
     private long openedMillis;
-    private boolean proven;
-    private boolean whole;
+    private boolean safeToUse;
+    private boolean wasComplete;
 
     WriterIncarnation(RecordDisk store, UUID node, RecordSettings settings, InstantSource time) {
         this.store = store;
@@ -45,15 +45,15 @@ final class WriterIncarnation {
         this.time = time;
     }
 
-    RecordReplica open(RecordStore watched) {
+    RecordReplica open(RecordStore notifyingStore) {
         openedMillis = time.millis();
         RecordLife last = store.life();
-        whole = last.whole();
+        wasComplete = last.whole();
         HybridClock clock = new HybridClock(
                 settings.clockOffsetMax().toMillis(), store.state().clock());
-        RecordReplica replica = new RecordReplica(new Origin(node, last.incarnation()), watched, clock);
+        RecordReplica replica = new RecordReplica(new Origin(node, last.incarnation()), notifyingStore, clock);
         if (last.clean()) {
-            store.keep(new RecordLife(last.incarnation(), false, whole));
+            store.keep(new RecordLife(last.incarnation(), false, wasComplete));
         } else {
             renew(replica);
         }
@@ -61,26 +61,26 @@ final class WriterIncarnation {
     }
 
     /** Returns false while reusing the previous incarnation is unsafe. A write must then take a new one first. */
-    boolean proven() {
-        return proven;
+    boolean isSafeToUse() {
+        return safeToUse;
     }
 
     /** Records that a peer has no writes from this node that the local replica lacks. */
-    void agrees(UUID other) {
-        agreed.add(other);
+    void confirm(UUID other) {
+        confirmedBy.add(other);
     }
 
     /** Marks the previous incarnation as safe to reuse if all the given members have confirmed it. */
-    void expect(Set<UUID> others) {
-        proven |= agreed.containsAll(others);
+    void checkConfirmations(Set<UUID> others) {
+        safeToUse |= confirmedBy.containsAll(others);
     }
 
     void renew(RecordReplica replica) {
         long last = replica.self().incarnation() >> RANDOM_BITS; // The clock may have been ahead then.
         long incarnation = Math.max(time.millis(), last + 1) << RANDOM_BITS | random.nextInt(1 << RANDOM_BITS);
-        store.keep(new RecordLife(incarnation, false, whole));
+        store.keep(new RecordLife(incarnation, false, wasComplete));
         replica.renew(new Origin(node, incarnation), openedMillis);
-        proven = true;
+        safeToUse = true;
         LOG.atInfo().addKeyValue("incarnation", incarnation).log("This node writes records under a new incarnation");
     }
 
@@ -90,18 +90,18 @@ final class WriterIncarnation {
     }
 
     /** Returns true if the replica has been complete, in this run or an earlier one. */
-    boolean whole() {
-        return whole;
+    boolean wasComplete() {
+        return wasComplete;
     }
 
-    void becomeWhole(RecordReplica replica) {
-        if (!whole) {
-            whole = true;
+    void markComplete(RecordReplica replica) {
+        if (!wasComplete) {
+            wasComplete = true;
             store.keep(new RecordLife(replica.self().incarnation(), false, true));
         }
     }
 
-    void endInOrder(RecordReplica replica) {
-        store.keep(new RecordLife(replica.self().incarnation(), !replica.forgetful(), whole));
+    void recordCleanShutdown(RecordReplica replica) {
+        store.keep(new RecordLife(replica.self().incarnation(), !replica.forgetful(), wasComplete));
     }
 }

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client side of one Repair call, which alternates requests and replies. {@link #ask} blocks and belongs to one
+ * The client side of one Repair call, which alternates requests and replies. {@link #exchange} blocks and belongs to one
  * thread. Any thread may call {@link #cancel}.
  */
 public final class RepairCall {
     /** The timeout is long because the source reads all its rows before its first reply. */
-    private static final long ANSWER_SECONDS = 120;
+    private static final long REPLY_TIMEOUT_SECONDS = 120;
 
     private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>(); // One reply per request.
     private volatile @Nullable ClientCallStreamObserver<RepairRequest> call;
@@ -28,7 +28,7 @@ public final class RepairCall {
             @Nullable RepairReply reply, @Nullable Throwable cause) {}
 
     public void start(Channel channel) {
-        FeedServiceGrpc.newStub(channel).repair(new Answers());
+        FeedServiceGrpc.newStub(channel).repair(new ReplyObserver());
     }
 
     /**
@@ -36,15 +36,15 @@ public final class RepairCall {
      *
      * @throws IOException if the call has ended or the reply times out
      */
-    public RepairReply ask(RepairRequest question) throws IOException, InterruptedException {
+    public RepairReply exchange(RepairRequest request) throws IOException, InterruptedException {
         ClientCallStreamObserver<RepairRequest> started = call;
         if (started == null) {
             throw new IOException("The repair call has not been started.");
         }
-        started.onNext(question);
-        Arrival arrival = arrivals.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
+        started.onNext(request);
+        Arrival arrival = arrivals.poll(REPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (arrival == null) {
-            throw new IOException("The repair source did not reply within " + ANSWER_SECONDS + " s.");
+            throw new IOException("The repair source did not reply within " + REPLY_TIMEOUT_SECONDS + " s.");
         }
         if (arrival.reply == null) {
             throw new IOException("The source ended the repair.", arrival.cause);
@@ -53,7 +53,7 @@ public final class RepairCall {
     }
 
     /** Returns true if the call failed because the source found its own replica corrupt. */
-    public static boolean sourceIsWrong(IOException failure) {
+    public static boolean isSourceCorrupt(IOException failure) {
         return failure.getCause() != null
                 && Status.fromThrowable(failure.getCause()).getCode() == Status.Code.DATA_LOSS;
     }
@@ -65,7 +65,7 @@ public final class RepairCall {
         }
     }
 
-    private final class Answers implements ClientResponseObserver<RepairRequest, RepairReply> {
+    private final class ReplyObserver implements ClientResponseObserver<RepairRequest, RepairReply> {
         @Override
         public void beforeStart(ClientCallStreamObserver<RepairRequest> out) {
             call = out;

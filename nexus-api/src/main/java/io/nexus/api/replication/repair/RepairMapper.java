@@ -26,13 +26,13 @@ public final class RepairMapper {
 
     /* --------------- requests --------------- */
 
-    public static RepairRequest question(Next.Expand expand) {
+    public static RepairRequest request(Next.Expand expand) {
         RepairRequest.Builder request = RepairRequest.newBuilder();
-        expand.ranges().forEach(range -> request.addExpand(print(range)));
+        expand.ranges().forEach(range -> request.addExpand(fingerprint(range)));
         return request.build();
     }
 
-    public static RepairRequest question(Next.Fetch fetch) {
+    public static RepairRequest request(Next.Fetch fetch) {
         RepairRequest.Builder request = RepairRequest.newBuilder();
         fetch.keys().forEach(key -> request.addFetch(UnsafeByteOperations.unsafeWrap(key)));
         return request.build();
@@ -41,24 +41,23 @@ public final class RepairMapper {
     /* --------------- replies --------------- */
 
     /** Builds the first reply: the position of the source's snapshot and the fingerprint of all its rows. */
-    public static RepairReply offer(Position position, RangePrint whole) {
+    public static RepairReply offer(Position position, RangePrint segmentFingerprint) {
         byte[] bytes = PositionCodec.encode(position);
         return RepairReply.newBuilder()
                 .setPosition(UnsafeByteOperations.unsafeWrap(bytes))
-                .setWhole(print(whole))
+                .setWhole(fingerprint(segmentFingerprint))
                 .setCrc32C(FeedMapper.crc(bytes))
                 .build();
     }
 
-    public static RepairReply answer(RepairSource source, RepairRequest question) {
+    public static RepairReply reply(RepairSource source, RepairRequest request) {
         RepairReply.Builder reply = RepairReply.newBuilder();
-        for (KeyRangePrint range : question.getExpandList()) {
-            reply.addExpansions(expansion(source.expand(print(range))));
+        for (KeyRangePrint range : request.getExpandList()) {
+            reply.addExpansions(expansion(source.expand(fingerprint(range))));
         }
-        if (question.getFetchCount() > 0) {
-            List<byte[]> keys = question.getFetchList().stream()
-                    .map(ByteString::toByteArray)
-                    .toList();
+        if (request.getFetchCount() > 0) {
+            List<byte[]> keys =
+                    request.getFetchList().stream().map(ByteString::toByteArray).toList();
             byte[] rows = RowCodec.encode(source.fetch(keys));
             reply.setRows(UnsafeByteOperations.unsafeWrap(rows)).setCrc32C(FeedMapper.crc(rows));
         }
@@ -71,11 +70,11 @@ public final class RepairMapper {
      * @throws io.nexus.crdt.CorruptBytes if the checksum does not match
      */
     public static Position position(RepairReply offer) {
-        return PositionCodec.decode(FeedMapper.checked(offer.getPosition(), offer.getCrc32C()));
+        return PositionCodec.decode(FeedMapper.verifiedBytes(offer.getPosition(), offer.getCrc32C()));
     }
 
-    public static RangePrint whole(RepairReply offer) {
-        return print(offer.getWhole());
+    public static RangePrint segmentFingerprint(RepairReply offer) {
+        return fingerprint(offer.getWhole());
     }
 
     /**
@@ -93,15 +92,15 @@ public final class RepairMapper {
      * @throws io.nexus.crdt.CorruptBytes if the checksum does not match
      */
     public static List<RowChange> rows(RepairReply reply) {
-        return RowCodec.decode(FeedMapper.checked(reply.getRows(), reply.getCrc32C()));
+        return RowCodec.decode(FeedMapper.verifiedBytes(reply.getRows(), reply.getCrc32C()));
     }
 
-    private static RangeExpansion expansion(Expansion of) {
+    private static RangeExpansion expansion(Expansion expansion) {
         RangeExpansion.Builder message =
-                RangeExpansion.newBuilder().setRange(print(new RangePrint(of.range(), 0, Digest.ZERO)));
-        if (of instanceof Expansion.Parts parts) {
-            parts.parts().forEach(part -> message.addParts(print(part)));
-        } else if (of instanceof Expansion.Ids ids) {
+                RangeExpansion.newBuilder().setRange(fingerprint(new RangePrint(expansion.range(), 0, Digest.ZERO)));
+        if (expansion instanceof Expansion.Parts parts) {
+            parts.parts().forEach(part -> message.addParts(fingerprint(part)));
+        } else if (expansion instanceof Expansion.Ids ids) {
             for (Expansion.RowId id : ids.ids()) {
                 message.addRows(RowName.newBuilder()
                         .setKey(UnsafeByteOperations.unsafeWrap(id.key()))
@@ -113,11 +112,13 @@ public final class RepairMapper {
     }
 
     private static Expansion expansion(RangeExpansion message) {
-        KeyRange range = print(message.getRange()).range();
+        KeyRange range = fingerprint(message.getRange()).range();
         if (message.getPartsCount() > 0) {
             return new Expansion.Parts(
                     range,
-                    message.getPartsList().stream().map(RepairMapper::print).toList());
+                    message.getPartsList().stream()
+                            .map(RepairMapper::fingerprint)
+                            .toList());
         }
         return new Expansion.Ids(
                 range,
@@ -127,17 +128,17 @@ public final class RepairMapper {
                         .toList());
     }
 
-    private static KeyRangePrint print(RangePrint print) {
+    private static KeyRangePrint fingerprint(RangePrint fingerprint) {
         return KeyRangePrint.newBuilder()
-                .setFrom(UnsafeByteOperations.unsafeWrap(print.range().from()))
-                .setTo(UnsafeByteOperations.unsafeWrap(print.range().to()))
-                .setCount(print.count())
-                .setDigestHi(print.digest().hi())
-                .setDigestLo(print.digest().lo())
+                .setFrom(UnsafeByteOperations.unsafeWrap(fingerprint.range().from()))
+                .setTo(UnsafeByteOperations.unsafeWrap(fingerprint.range().to()))
+                .setCount(fingerprint.count())
+                .setDigestHi(fingerprint.digest().hi())
+                .setDigestLo(fingerprint.digest().lo())
                 .build();
     }
 
-    private static RangePrint print(KeyRangePrint message) {
+    private static RangePrint fingerprint(KeyRangePrint message) {
         return new RangePrint(
                 new KeyRange(message.getFrom().toByteArray(), message.getTo().toByteArray()),
                 message.getCount(),

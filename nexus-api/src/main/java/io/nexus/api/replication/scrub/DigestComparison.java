@@ -28,7 +28,7 @@ public final class DigestComparison {
     }
 
     /** Returns a peer whose digest of the segment differs from the local one at the same position, if one is known. */
-    public Optional<PeerProgress.Progress> difference(int segment) {
+    public Optional<PeerProgress.Progress> findDivergentPeer(int segment) {
         return progress.of(segment).stream()
                 .filter(peer -> differs(segment, peer))
                 .findFirst();
@@ -39,35 +39,36 @@ public final class DigestComparison {
      * position. The voting replicas with a comparable digest vote, and the minority is wrong, together with the read
      * replicas that agree with it. In a tie, the side without the leader is wrong.
      */
-    public boolean weAreWrong(int segment) {
-        List<String> members = members(segment);
+    public boolean isOutvoted(int segment) {
+        List<String> voters = voters(segment);
         List<PeerProgress.Progress> others = progress.of(segment).stream()
-                .filter(peer -> members.contains(peer.nodeId()))
+                .filter(peer -> voters.contains(peer.nodeId()))
                 .toList();
-        List<String> against = new ArrayList<>();
-        int forUs = 1;
+        List<String> disagreeing = new ArrayList<>();
+        int agreeing = 1;
         for (PeerProgress.Progress peer : others) {
-            Digest own = hub.digestAt(segment, peer.incarnation(), peer.seq());
-            if (own != null && peer.digest() != null) {
-                if (own.equals(peer.digest())) {
-                    forUs++;
+            Digest localDigest = hub.digestAt(segment, peer.incarnation(), peer.seq());
+            if (localDigest != null && peer.digest() != null) {
+                if (localDigest.equals(peer.digest())) {
+                    agreeing++;
                 } else {
-                    against.add(peer.nodeId());
+                    disagreeing.add(peer.nodeId());
                 }
             }
         }
-        forUs -= members.contains(cluster.selfId()) ? 0 : 1;
-        @Nullable String owner = groups.leader(segment);
-        return against.size() > forUs || (against.size() == forUs && owner != null && against.contains(owner));
+        agreeing -= voters.contains(cluster.selfId()) ? 0 : 1;
+        @Nullable String leader = groups.leader(segment);
+        return disagreeing.size() > agreeing
+                || (disagreeing.size() == agreeing && leader != null && disagreeing.contains(leader));
     }
 
     private boolean differs(int segment, PeerProgress.Progress peer) {
-        Digest own = hub.digestAt(segment, peer.incarnation(), peer.seq());
-        return peer.live() && own != null && peer.digest() != null && !own.equals(peer.digest());
+        Digest localDigest = hub.digestAt(segment, peer.incarnation(), peer.seq());
+        return peer.live() && localDigest != null && peer.digest() != null && !localDigest.equals(peer.digest());
     }
 
-    private List<String> members(int segment) {
-        List<List<String>> seats = cluster.plan().seats();
-        return segment < seats.size() ? seats.get(segment) : List.of();
+    private List<String> voters(int segment) {
+        List<List<String>> assignments = cluster.plan().seats();
+        return segment < assignments.size() ? assignments.get(segment) : List.of();
     }
 }

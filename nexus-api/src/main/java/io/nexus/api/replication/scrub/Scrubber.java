@@ -27,32 +27,32 @@ import org.slf4j.LoggerFactory;
 public final class Scrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
     private static final long BYTES_PER_SECOND = 16L << 20;
-    private static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long COMPARE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     /**
      * The delay before a digest mismatch is investigated again. The peer may be the wrong side and need time to repair.
      */
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long RECHECK_DELAY_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    private static final long CLOSE_MILLIS = 5_000;
+    private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
-    private final Ports ports;
+    private final Dependencies deps;
     private final long intervalNanos;
     private final DigestComparison comparison;
-    private final Map<Integer, Long> lookedIntoNanos = new HashMap<>();
+    private final Map<Integer, Long> lastInvestigatedNanos = new HashMap<>();
     private final Thread thread = Threads.daemons("feed-scrub").newThread(this::run);
-    private volatile int done;
+    private volatile int nextSegment;
     private volatile boolean closed;
 
     /** Reads and verifies a whole segment, and reports any corruption for repair. Blocks. */
     @FunctionalInterface
-    public interface Reading {
+    public interface SegmentVerifier {
         /**
          * Returns the recomputed digest and counts, or null if the segment has no rows yet.
          *
-         * @param pace receives the number of bytes read. It may block, or throw to abort the scan.
+         * @param rateLimiter receives the number of bytes read. It may block, or throw to abort the scan.
          */
         @Nullable
-        Recount read(int segment, IntConsumer pace);
+        Recount verify(int segment, IntConsumer rateLimiter);
     }
 
     /**
@@ -61,8 +61,8 @@ public final class Scrubber implements AutoCloseable {
      * @param interval the time in which every segment is read once
      * @param fatal notified if the store cannot be read
      */
-    public record Ports(
-            Reading reading,
+    public record Dependencies(
+            SegmentVerifier verifier,
             FeedHub hub,
             PeerProgress progress,
             ClusterView cluster,
@@ -71,14 +71,14 @@ public final class Scrubber implements AutoCloseable {
             Duration interval,
             Consumer<Throwable> fatal) {}
 
-    public Scrubber(Ports ports) {
-        this.ports = ports;
-        this.intervalNanos = ports.interval.toNanos();
-        this.comparison = new DigestComparison(ports.hub, ports.progress, ports.cluster, ports.groups);
+    public Scrubber(Dependencies deps) {
+        this.deps = deps;
+        this.intervalNanos = deps.interval.toNanos();
+        this.comparison = new DigestComparison(deps.hub, deps.progress, deps.cluster, deps.groups);
     }
 
     public void start() {
-        ports.metrics.scrubProgress(() -> (double) done / streams());
+        deps.metrics.scrubProgress(() -> (double) nextSegment / segmentCount());
 
         thread.start();
     }
@@ -89,81 +89,81 @@ public final class Scrubber implements AutoCloseable {
         closed = true;
         thread.interrupt();
         try {
-            thread.join(CLOSE_MILLIS);
+            thread.join(CLOSE_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     private void run() {
-        long due = System.nanoTime() + pauseNanos();
-        long compare = System.nanoTime() + COMPARE_NANOS;
+        long nextScrubNanos = System.nanoTime() + pauseNanos();
+        long nextCompareNanos = System.nanoTime() + COMPARE_INTERVAL_NANOS;
         try {
             while (!closed) {
-                waitUntil(Math.min(due - System.nanoTime(), compare - System.nanoTime()));
+                sleep(Math.min(nextScrubNanos - System.nanoTime(), nextCompareNanos - System.nanoTime()));
                 long now = System.nanoTime();
-                if (now - compare >= 0) {
+                if (now - nextCompareNanos >= 0) {
                     compareAll(now);
-                    compare = now + COMPARE_NANOS;
+                    nextCompareNanos = now + COMPARE_INTERVAL_NANOS;
                 }
-                if (now - due >= 0) {
-                    boolean unused = intact(done, ReadRateLimiter.inBackground(BYTES_PER_SECOND));
-                    done = (done + 1) % streams();
-                    due = now + pauseNanos();
+                if (now - nextScrubNanos >= 0) {
+                    boolean unused = scrub(nextSegment, ReadRateLimiter.inBackground(BYTES_PER_SECOND));
+                    nextSegment = (nextSegment + 1) % segmentCount();
+                    nextScrubNanos = now + pauseNanos();
                 }
             }
-        } catch (InterruptedException | ReadRateLimiter.Interrupted e) {
+        } catch (InterruptedException | ReadRateLimiter.ScanInterruptedException e) {
             LOG.atDebug().log("Scrubber stopped");
         } catch (RuntimeException e) {
             if (!closed) {
                 LOG.atError().setCause(e).log("Scrubber failed");
-                ports.fatal.accept(e);
+                deps.fatal.accept(e);
             }
         }
     }
 
-    private int streams() {
-        return ports.cluster.plan().groupCount();
+    private int segmentCount() {
+        return deps.cluster.plan().groupCount();
     }
 
     private long pauseNanos() {
-        return Math.max(1, intervalNanos / streams());
+        return Math.max(1, intervalNanos / segmentCount());
     }
 
-    private synchronized void waitUntil(long nanos) throws InterruptedException {
+    private synchronized void sleep(long nanos) throws InterruptedException {
         if (nanos > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, nanos);
         }
     }
 
     private void compareAll(long now) {
-        for (int segment = 0; segment < streams(); segment++) {
+        for (int segment = 0; segment < segmentCount(); segment++) {
             PeerProgress.@Nullable Progress other =
-                    comparison.difference(segment).orElse(null);
-            Long last = lookedIntoNanos.get(segment);
-            if (other == null || (last != null && now - last < AGAIN_NANOS)) {
+                    comparison.findDivergentPeer(segment).orElse(null);
+            Long last = lastInvestigatedNanos.get(segment);
+            if (other == null || (last != null && now - last < RECHECK_DELAY_NANOS)) {
                 continue;
             }
-            lookedIntoNanos.put(segment, now);
+            lastInvestigatedNanos.put(segment, now);
             LOG.atError()
                     .addKeyValue("stream", segment)
                     .addKeyValue("peer", other.nodeId())
                     .addKeyValue("seq", other.seq())
                     .log("Two replicas differ at the same position; scrubbing the local one");
-            if (intact(segment, new ReadRateLimiter(BYTES_PER_SECOND)) && comparison.weAreWrong(segment)) {
-                ports.hub.foundWrong(segment);
+            if (scrub(segment, new ReadRateLimiter(BYTES_PER_SECOND)) && comparison.isOutvoted(segment)) {
+                deps.hub.reportCorruption(segment);
             }
         }
     }
 
     /** Returns false if the rows do not match the position. The verifier has then reported the corruption. */
-    private boolean intact(int segment, ReadRateLimiter pace) {
+    private boolean scrub(int segment, ReadRateLimiter rateLimiter) {
         try {
-            Recount found = ports.reading.read(segment, pace);
-            if (found != null) {
-                ports.metrics.scrubbed(found.bytes());
+            Recount recount = deps.verifier.verify(segment, rateLimiter);
+            if (recount != null) {
+                deps.metrics.scrubbed(recount.bytes());
             }
-            return found == null || found.intact();
+            return recount == null || recount.intact();
         } catch (StorageFailure e) {
             LOG.atError().addKeyValue("stream", segment).setCause(e).log("Scrubber cannot read the segment's rows");
             throw e;

@@ -33,13 +33,13 @@ import org.jspecify.annotations.Nullable;
 public final class FeedClient implements ReplicaStates, AutoCloseable {
 
     private static final long TICK_MILLIS = 250;
-    private static final int FETCHES_AT_ONCE = 2;
-    private static final long CLOSE_SECONDS = 10;
+    private static final int MAX_CONCURRENT_SNAPSHOTS = 2;
+    private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
-    private final Ports ports;
+    private final Dependencies deps;
     private final Map<Integer, FollowedStream> followed = new ConcurrentHashMap<>();
     /** The streams that this node has seen. Any other stream is new in the cluster. Writer thread only. */
-    private final BitSet known = new BitSet();
+    private final BitSet registered = new BitSet();
 
     private final FollowContext context;
     private @Nullable ScheduledExecutorService writer;
@@ -52,7 +52,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
      * @param genesis the position of a stream before its first entry, which is the same on all nodes
      * @param fatal notified of a store failure, after which the node must stop
      */
-    public record Ports(
+    public record Dependencies(
             Peers peers,
             RaftGroupView groups,
             ClusterView cluster,
@@ -63,20 +63,21 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
             IntFunction<Position> genesis,
             Consumer<Throwable> fatal) {}
 
-    public FeedClient(Ports ports) {
-        this.ports = ports;
-        PeerTails tails = new PeerTails(ports.peers, this::clusterId, this::write, this::batch, this::lost);
-        Upstreams upstreams = new Upstreams(ports.peers, ports.groups, ports.cluster, ports.progress);
+    public FeedClient(Dependencies deps) {
+        this.deps = deps;
+        PeerTails tails =
+                new PeerTails(deps.peers, this::clusterId, this::executeOnWriter, this::onBatch, this::onPeerLost);
+        Upstreams upstreams = new Upstreams(deps.peers, deps.groups, deps.cluster, deps.progress);
         this.context = new FollowContext(
-                ports.peers,
+                deps.peers,
                 this::clusterId,
                 tails,
                 upstreams,
-                ports.listener,
-                ports.metrics,
-                this::write,
-                this::repair,
-                new FollowContext.FetchLimit(FETCHES_AT_ONCE));
+                deps.listener,
+                deps.metrics,
+                this::executeOnWriter,
+                this::executeOnRepairer,
+                new FollowContext.TransferPermits(MAX_CONCURRENT_SNAPSHOTS));
     }
 
     /**
@@ -84,8 +85,8 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
      * are discovered and followed automatically.
      */
     public synchronized void start() {
-        for (int stream = 0; stream <= ports.cluster.plan().segmentCount(); stream++) {
-            know(stream);
+        for (int stream = 0; stream <= deps.cluster.plan().segmentCount(); stream++) {
+            register(stream);
         }
         writer = Threads.named("feed-apply").scheduler();
         repairer = Threads.named("feed-repair").fixedPool(1);
@@ -94,16 +95,16 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
     }
 
     /** Marks the stream as seen and registers its lag gauge. */
-    private void know(int stream) {
-        known.set(stream);
-        ports.metrics.lag(stream, () -> lag(stream));
+    private void register(int stream) {
+        registered.set(stream);
+        deps.metrics.lag(stream, () -> lag(stream));
     }
 
     private void followNew() {
-        int streams = ports.cluster.plan().groupCount();
-        for (int stream = known.nextClearBit(0); stream < streams; stream = known.nextClearBit(stream)) {
-            if (ports.groups.group(stream).hosted()) {
-                know(stream);
+        int streams = deps.cluster.plan().groupCount();
+        for (int stream = registered.nextClearBit(0); stream < streams; stream = registered.nextClearBit(stream)) {
+            if (deps.groups.group(stream).hosted()) {
+                register(stream);
             } else {
                 followNow(stream);
             }
@@ -115,16 +116,16 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
      * thread; the future completes once the feed is the segment's writer.
      */
     public CompletableFuture<Void> follow(int segment) {
-        return onWriter(() -> followNow(segment));
+        return submitToWriter(() -> followNow(segment));
     }
 
     private void followNow(int segment) {
-        if (!known.get(segment)) {
-            know(segment);
+        if (!registered.get(segment)) {
+            register(segment);
         }
         if (!followed.containsKey(segment)) {
             FollowedStream stream =
-                    new FollowedStream(segment, ports.store.segment(segment), ports.genesis.apply(segment), context);
+                    new FollowedStream(segment, deps.store.segment(segment), deps.genesis.apply(segment), context);
             followed.put(segment, stream);
             stream.tick(System.nanoTime());
         }
@@ -135,9 +136,9 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
      * then may its Raft group start.
      */
     public CompletableFuture<Void> unfollow(int segment) {
-        return onWriter(() -> {
-            if (!known.get(segment)) {
-                know(segment); // Its Raft group is about to start, so it must not be discovered as new.
+        return submitToWriter(() -> {
+            if (!registered.get(segment)) {
+                register(segment); // Its Raft group is about to start, so it must not be discovered as new.
             }
             FollowedStream stream = followed.remove(segment);
             if (stream != null) {
@@ -153,11 +154,11 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
     }
 
     /** Starts the repair of a read replica that a scrub or a digest comparison found corrupt. Any thread. */
-    public void foundWrong(int segment) {
-        write(() -> {
+    public void onCorruption(int segment) {
+        executeOnWriter(() -> {
             FollowedStream stream = followed.get(segment);
             if (stream != null) {
-                stream.foundWrong();
+                stream.onCorruption();
             }
         });
     }
@@ -170,8 +171,13 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
 
     @Override
     public long lag(int segment) {
-        Position here = ports.store.segment(segment).position();
-        return here == null ? 0 : Math.max(0, context.upstreams().bestKnown(segment, here.incarnation()) - here.seq());
+        Position localPosition = deps.store.segment(segment).position();
+        return localPosition == null
+                ? 0
+                : Math.max(
+                        0,
+                        context.upstreams().highestKnownSeq(segment, localPosition.incarnation())
+                                - localPosition.seq());
     }
 
     /** Stops following and waits for the threads to stop. Does not flush the store. Idempotent. */
@@ -182,15 +188,15 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         if (writing == null || repairs == null || writing.isShutdown()) {
             return;
         }
-        CompletableFuture<Void> unused = onWriter(() -> {
+        CompletableFuture<Void> unused = submitToWriter(() -> {
             followed.values().forEach(FollowedStream::close);
             followed.clear();
             context.tails().close();
         });
         writing.shutdown(); // Queued tasks still run.
         repairs.shutdownNow(); // Repairs hold store snapshots.
-        Threads.awaitTermination(repairs, CLOSE_SECONDS, "feed-repair");
-        Threads.awaitTermination(writing, CLOSE_SECONDS, "feed-apply");
+        Threads.awaitTermination(repairs, CLOSE_TIMEOUT_SECONDS, "feed-repair");
+        Threads.awaitTermination(writing, CLOSE_TIMEOUT_SECONDS, "feed-apply");
     }
 
     private void tick() {
@@ -199,23 +205,23 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         followed.values().forEach(stream -> stream.tick(now));
     }
 
-    private void batch(String peer, TailBatch batch) {
+    private void onBatch(String peer, TailBatch batch) {
         FollowedStream stream = followed.get(batch.getStream());
         if (stream != null) {
-            stream.batch(peer, batch);
+            stream.onBatch(peer, batch);
         }
     }
 
-    private void lost(String peer) {
-        followed.values().forEach(stream -> stream.lost(peer));
+    private void onPeerLost(String peer) {
+        followed.values().forEach(stream -> stream.onPeerLost(peer));
     }
 
     private String clusterId() {
-        return ports.cluster.plan().clusterId();
+        return deps.cluster.plan().clusterId();
     }
 
     /** Runs the task on the writer thread, or drops it after {@link #close}. */
-    private void write(Runnable task) {
+    private void executeOnWriter(Runnable task) {
         ScheduledExecutorService writing = writer;
         if (writing != null) {
             try {
@@ -226,7 +232,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         }
     }
 
-    private void repair(Runnable task) {
+    private void executeOnRepairer(Runnable task) {
         ExecutorService repairs = repairer;
         if (repairs != null) {
             try {
@@ -237,7 +243,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
         }
     }
 
-    private CompletableFuture<Void> onWriter(Runnable task) {
+    private CompletableFuture<Void> submitToWriter(Runnable task) {
         ScheduledExecutorService writing = writer;
         if (writing == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("The feed client has not been started."));
@@ -254,7 +260,7 @@ public final class FeedClient implements ReplicaStates, AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                ports.fatal.accept(e);
+                deps.fatal.accept(e);
                 throw e;
             }
         };

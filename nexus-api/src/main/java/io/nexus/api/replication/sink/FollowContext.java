@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  *
  * @param writer the single thread that writes the read replicas
  * @param repairs the single thread for repairs, which blocks on the disk and on peers
- * @param fetches the limit on concurrent snapshot transfers
+ * @param transferPermits the limit on concurrent snapshot transfers
  */
 record FollowContext(
         Peers peers,
@@ -22,26 +22,26 @@ record FollowContext(
         FeedMetrics metrics,
         Executor writer,
         Executor repairs,
-        FetchLimit fetches) {
+        TransferPermits transferPermits) {
 
     /** Counts the permits for snapshot transfers to this node. Writer thread only. */
-    static final class FetchLimit {
-        private int free;
+    static final class TransferPermits {
+        private int available;
 
-        FetchLimit(int atOnce) {
-            this.free = atOnce;
+        TransferPermits(int permits) {
+            this.available = permits;
         }
 
-        boolean take() {
-            if (free == 0) {
+        boolean tryAcquire() {
+            if (available == 0) {
                 return false;
             }
-            free--;
+            available--;
             return true;
         }
 
-        void giveBack() {
-            free++;
+        void release() {
+            available++;
         }
     }
 }

@@ -30,50 +30,51 @@ import org.slf4j.LoggerFactory;
  * Drives one read replica. It passes events to the {@link StreamReceiver} state machine and executes the effects that
  * the receiver returns. Writer thread only, except for {@link #state}.
  */
-final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
+final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair.Events {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedStream.class);
     /** The reasons for choosing a new upstream that do not put the old one into backoff. */
-    private static final Set<Effect.Why> BLAMELESS = EnumSet.of(Effect.Why.TOO_OLD, Effect.Why.DIGEST, Effect.Why.FULL);
+    private static final Set<Effect.Why> NO_BACKOFF_REASONS =
+            EnumSet.of(Effect.Why.TOO_OLD, Effect.Why.DIGEST, Effect.Why.FULL);
 
     private final int stream;
     private final SegmentStore store;
     private final Position genesis;
-    private final FollowContext node;
+    private final FollowContext context;
     private final StreamReceiver receiver;
-    private final CatchUpSlot catchUp;
+    private final SnapshotTransferSlot catchUp;
     private final RepairSlot repair;
-    private final StreamReporter news;
+    private final StreamReporter reporter;
     private final UpstreamPicker picker;
-    private @Nullable String following;
+    private @Nullable String currentUpstream;
     private volatile FollowState state = FollowState.NONE;
 
-    FollowedStream(int stream, SegmentStore store, Position genesis, FollowContext node) {
+    FollowedStream(int stream, SegmentStore store, Position genesis, FollowContext context) {
         this.stream = stream;
         this.store = store;
         this.genesis = genesis;
-        this.node = node;
+        this.context = context;
         if (store.position() == null) {
             // A segment without changes sends no change set, but its replica still needs a position to be caught up.
             store.commit(genesis, List.of());
         }
-        this.receiver = new StreamReceiver(stored(), BranchesRow::in);
-        this.catchUp = new CatchUpSlot(stream, store, node, this);
-        this.repair = new RepairSlot(stream, store, node, this);
-        this.news = new StreamReporter(stream, node);
-        this.picker = new UpstreamPicker(stream, node);
+        this.receiver = new StreamReceiver(storedPosition(), BranchesRow::in);
+        this.catchUp = new SnapshotTransferSlot(stream, store, context, this);
+        this.repair = new RepairSlot(stream, store, context, this);
+        this.reporter = new StreamReporter(stream, context);
+        this.picker = new UpstreamPicker(stream, context);
     }
 
     FollowState state() {
         return state;
     }
 
-    void batch(String peer, TailBatch batch) {
+    void onBatch(String peer, TailBatch batch) {
         if (batch.getVerdict() != TailBatch.Verdict.STEPS) {
             if (batch.getVerdict() == TailBatch.Verdict.FULL) {
-                picker.full(peer, batch.getInsteadList(), System.nanoTime());
+                picker.markFull(peer, batch.getInsteadList(), System.nanoTime());
             }
             handle(receiver.verdict(peer, FeedMapper.verdict(batch.getVerdict())));
-        } else if (!takeWay(peer, batch.getViaList())) {
+        } else if (!acceptPath(peer, batch.getViaList())) {
             LOG.atInfo()
                     .addKeyValue("stream", stream)
                     .addKeyValue("peer", peer)
@@ -81,81 +82,81 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
         } else if (batch.getStepsCount() == 0) {
             handle(receiver.accepted(peer));
         } else {
-            steps(peer, batch);
+            applyBatch(peer, batch);
         }
         chooseIfNone();
     }
 
-    private void steps(String peer, TailBatch batch) {
+    private void applyBatch(String peer, TailBatch batch) {
         try {
             for (var bytes : batch.getStepsList()) {
                 handle(receiver.step(peer, StepCodec.decode(bytes.toByteArray())));
             }
         } catch (CorruptBytes e) {
-            news.corruptStep(peer, e);
+            reporter.corruptChangeSet(peer, e);
             handle(receiver.disconnected(peer));
         }
         if (peer.equals(receiver.upstream()) && !receiver.catchingUp()) {
-            node.tails().acknowledge(peer, Cursor.at(receiver.position()));
+            context.tails().acknowledge(peer, Cursor.at(receiver.position()));
         }
     }
 
     /** Handles the end of the Tail call to a peer. A transfer from that peer has its own call and continues. */
-    void lost(String peer) {
+    void onPeerLost(String peer) {
         if (!receiver.catchingUp()) {
-            react(receiver.disconnected(peer));
+            handleAndChooseUpstream(receiver.disconnected(peer));
         }
     }
 
     @Override
-    public void chunk(long session, CatchUpChunk chunk) {
-        node.metrics().caughtUp(chunk.getRows().size());
+    public void onChunk(long transferId, CatchUpChunk chunk) {
+        context.metrics().snapshotBytesReceived(chunk.getRows().size());
         try {
             handle(
                     chunk.getLast()
-                            ? receiver.lastChunk(session, FeedMapper.position(chunk))
-                            : receiver.chunk(session, FeedMapper.rows(chunk)));
+                            ? receiver.lastChunk(transferId, FeedMapper.position(chunk))
+                            : receiver.chunk(transferId, FeedMapper.rows(chunk)));
         } catch (CorruptBytes e) {
-            ended(session, e);
+            onTransferEnded(transferId, e);
         }
         chooseIfNone();
     }
 
     @Override
-    public void ended(long session, @Nullable Throwable cause) {
-        news.catchUpFailed(following, cause);
-        react(receiver.catchUpFailed(session));
+    public void onTransferEnded(long transferId, @Nullable Throwable cause) {
+        reporter.catchUpFailed(currentUpstream, cause);
+        handleAndChooseUpstream(receiver.catchUpFailed(transferId));
     }
 
-    void foundWrong() {
-        react(receiver.foundWrong());
-    }
-
-    @Override
-    public void repairOffered(long session, Position of) {
-        react(receiver.repairOffered(session, of));
+    void onCorruption() {
+        handleAndChooseUpstream(receiver.foundWrong());
     }
 
     @Override
-    public void repairFound(long session, Position of, boolean ownIntact, List<RowChange> changes) {
-        react(receiver.repairFound(session, of, ownIntact, changes));
+    public void repairOffered(long transferId, Position position) {
+        handleAndChooseUpstream(receiver.repairOffered(transferId, position));
     }
 
     @Override
-    public void repairVerified(long session, Position of, boolean intact) {
+    public void repairFound(long transferId, Position position, boolean localIntact, List<RowChange> changes) {
+        handleAndChooseUpstream(receiver.repairFound(transferId, position, localIntact, changes));
+    }
+
+    @Override
+    public void repairVerified(long transferId, Position position, boolean intact) {
         if (intact) {
-            replaced(session, of);
+            onReplaced(transferId, position);
         } else {
-            repairFailed(session, RepairFailure.MISFIT, false);
+            repairFailed(transferId, RepairFailure.MISFIT, false);
         }
     }
 
     @Override
-    public void repairFailed(long session, RepairFailure failure, boolean ownIntact) {
+    public void repairFailed(long transferId, RepairFailure failure, boolean localIntact) {
         boolean suspected = receiver.suspect();
-        handle(receiver.repairFailed(session, failure, ownIntact));
+        handle(receiver.repairFailed(transferId, failure, localIntact));
         if (suspected && !receiver.suspect()) {
-            node.listener().onInstalled(stream); // The replica is trusted again and may be served.
+            context.listener().onInstalled(stream); // The replica is trusted again and may be served.
         }
         chooseIfNone();
     }
@@ -163,10 +164,10 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
     void tick(long now) {
         String upstream = receiver.upstream();
         if (receiver.catchingUp()) {
-            catchUp.startIfWaiting().ifPresent(session -> ended(session, null));
-            catchUp.silent(now).ifPresent(session -> ended(session, null));
+            catchUp.startIfWaiting().ifPresent(transferId -> onTransferEnded(transferId, null));
+            catchUp.timedOut(now).ifPresent(transferId -> onTransferEnded(transferId, null));
         } else if (upstream != null) {
-            watch(upstream, now);
+            checkUpstream(upstream, now);
         }
         chooseIfNone();
     }
@@ -177,20 +178,20 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
         repair.abandon();
         String upstream = receiver.upstream();
         if (upstream != null) {
-            node.tails().unsubscribe(upstream, stream);
+            context.tails().unsubscribe(upstream, stream);
         }
-        picker.comesFromNobody();
+        picker.clearPath();
     }
 
-    private void watch(String upstream, long now) {
-        switch (picker.look(upstream, receiver.position(), now)) {
+    private void checkUpstream(String upstream, long now) {
+        switch (picker.checkHealth(upstream, receiver.position(), now)) {
             case SILENT -> handle(receiver.disconnected(upstream));
             case OVERTAKEN, LAGGING -> {
                 picker.failed(upstream, now);
-                follow(picker.pickAnother(receiver, now));
+                follow(picker.pickReplacement(receiver, now));
             }
             case FINE -> {
-                if (picker.betterThan(upstream, receiver, now)) {
+                if (picker.hasBetterUpstream(upstream, receiver, now)) {
                     follow(picker.pick(receiver, now));
                 }
             }
@@ -206,9 +207,9 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
     private void follow(Optional<Upstream> chosen) {
         chosen.ifPresent(upstream -> {
             List<Effect> effects = receiver.upstreamChosen(upstream);
-            following = upstream.peer();
+            currentUpstream = upstream.peer();
             if (receiver.superseded() && effects.stream().anyMatch(Effect.StartCatchUp.class::isInstance)) {
-                news.givenUp(receiver.position());
+                reporter.repairGivenUp(receiver.position());
             }
             handle(effects);
         });
@@ -218,19 +219,19 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
      * Records the path on which the upstream receives the stream, which every batch carries. Returns false, and
      * disconnects, if the path has a cycle or is too long.
      */
-    private boolean takeWay(String peer, List<String> toPeer) {
+    private boolean acceptPath(String peer, List<String> upstreamPath) {
         if (!peer.equals(receiver.upstream())) {
             return true;
         }
-        if (picker.goesInCircles(toPeer)) {
+        if (picker.isInvalidPath(upstreamPath)) {
             handle(receiver.disconnected(peer));
             return false;
         }
-        picker.comesBy(toPeer, peer);
+        picker.setPath(upstreamPath, peer);
         return true;
     }
 
-    private void react(List<Effect> effects) {
+    private void handleAndChooseUpstream(List<Effect> effects) {
         handle(effects);
         chooseIfNone();
     }
@@ -244,7 +245,7 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
             } else if (effect instanceof Effect.Subscribe subscribe) {
                 subscribe(subscribe);
             } else if (effect instanceof Effect.Unsubscribe unsubscribe) {
-                node.tails().unsubscribe(unsubscribe.peer(), stream);
+                context.tails().unsubscribe(unsubscribe.peer(), stream);
             } else if (effect instanceof Effect.StartCatchUp start) {
                 startCatchUp(start);
             } else if (effect instanceof Effect.StartRepair start) {
@@ -261,30 +262,30 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
                 catchUp.abandon();
                 repair.abandon();
             } else {
-                note(effect);
+                report(effect);
             }
         }
-        following = receiver.upstream();
-        if (following == null) {
-            picker.comesFromNobody();
+        currentUpstream = receiver.upstream();
+        if (currentUpstream == null) {
+            picker.clearPath();
         }
         state = new FollowState(
-                receiver.live(), receiver.suspect(), receiver.superseded(), receiver.catchingUp(), following);
+                receiver.live(), receiver.suspect(), receiver.superseded(), receiver.catchingUp(), currentUpstream);
     }
 
-    private void note(Effect effect) {
+    private void report(Effect effect) {
         if (effect instanceof Effect.ChooseUpstream choose) {
-            String left = following;
-            if (left != null && !BLAMELESS.contains(choose.why())) {
-                picker.failed(left, System.nanoTime());
+            String previous = currentUpstream;
+            if (previous != null && !NO_BACKOFF_REASONS.contains(choose.why())) {
+                picker.failed(previous, System.nanoTime());
             }
-            news.left(left, choose.why());
+            reporter.upstreamLeft(previous, choose.why());
         } else if (effect instanceof Effect.MarkLive) {
-            news.live(receiver.upstream(), receiver.position());
+            reporter.live(receiver.upstream(), receiver.position());
         } else if (effect instanceof Effect.MarkSuspect suspect) {
-            news.suspect(receiver.position(), suspect.why());
+            reporter.suspect(receiver.position(), suspect.why());
         } else if (effect instanceof Effect.MarkSuperseded) {
-            news.superseded(receiver.position());
+            reporter.superseded(receiver.position());
         }
     }
 
@@ -293,29 +294,29 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
             store.commitStep(step);
         } catch (DigestMismatch | InvariantBroken e) {
             LOG.atError().addKeyValue("stream", stream).setCause(e).log("The store rejected a change set");
-            handle(receiver.digestMismatch(stored()));
+            handle(receiver.digestMismatch(storedPosition()));
             return false;
         }
         picker.succeeded();
-        node.listener().onStep(step);
+        context.listener().onStep(step);
         return true;
     }
 
     private void subscribe(Effect.Subscribe subscribe) {
-        if (!node.tails().subscribe(subscribe.peer(), subscribe.from())) {
+        if (!context.tails().subscribe(subscribe.peer(), subscribe.from())) {
             handle(receiver.disconnected(subscribe.peer()));
         }
     }
 
     private void startCatchUp(Effect.StartCatchUp start) {
-        node.tails().unsubscribe(start.peer(), stream);
+        context.tails().unsubscribe(start.peer(), stream);
         if (!catchUp.start(start)) {
             handle(receiver.catchUpFailed(start.session()));
         }
     }
 
     private void startRepair(Effect.StartRepair start) {
-        node.tails().unsubscribe(start.peer(), stream);
+        context.tails().unsubscribe(start.peer(), stream);
         if (!repair.start(start)) {
             handle(receiver.repairFailed(start.session(), RepairFailure.BROKEN, false));
         }
@@ -328,21 +329,21 @@ final class FollowedStream implements CatchUpSlot.Events, SegmentRepair.Events {
     }
 
     private void finishCatchUp(Effect.FinishCatchUp finish) {
-        RuntimeException refusal = catchUp.finish(finish.position());
-        if (refusal != null) {
-            ended(finish.session(), refusal);
+        RuntimeException rejection = catchUp.finish(finish.position());
+        if (rejection != null) {
+            onTransferEnded(finish.session(), rejection);
             return;
         }
-        replaced(finish.session(), finish.position());
+        onReplaced(finish.session(), finish.position());
     }
 
-    private void replaced(long session, Position by) {
+    private void onReplaced(long transferId, Position position) {
         picker.succeeded();
-        node.listener().onInstalled(stream);
-        handle(receiver.installed(session, by));
+        context.listener().onInstalled(stream);
+        handle(receiver.installed(transferId, position));
     }
 
-    private Position stored() {
+    private Position storedPosition() {
         Position stored = store.position();
         return stored == null ? genesis : stored;
     }

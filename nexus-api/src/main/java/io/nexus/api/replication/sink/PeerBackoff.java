@@ -9,20 +9,20 @@ import java.util.concurrent.TimeUnit;
  * to 32 seconds. Writer thread only.
  */
 final class PeerBackoff {
-    private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int DOUBLINGS_MAX = 5;
+    private static final long INITIAL_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_DOUBLINGS = 5;
 
-    private final Map<String, Long> until = new HashMap<>();
+    private final Map<String, Long> retryAtNanos = new HashMap<>();
     private int failures;
 
-    void add(String peer, long nowNanos) {
-        until.put(peer, nowNanos + (FIRST_NANOS << Math.min(failures, DOUBLINGS_MAX)));
+    void failed(String peer, long nowNanos) {
+        retryAtNanos.put(peer, nowNanos + (INITIAL_BACKOFF_NANOS << Math.min(failures, MAX_DOUBLINGS)));
         failures++;
     }
 
     boolean allows(String peer, long nowNanos) {
-        Long end = until.get(peer);
-        return end == null || nowNanos - end >= 0;
+        Long retryAt = retryAtNanos.get(peer);
+        return retryAt == null || nowNanos - retryAt >= 0;
     }
 
     /** Resets the backoff, so that the next failure gets the initial delay. */

@@ -16,28 +16,28 @@ import org.jspecify.annotations.Nullable;
  * thread only.
  */
 final class PeerTail {
-    private static final int IN_FLIGHT = 8;
+    private static final int WINDOW_BATCHES = 8;
     /** Batches are requested in groups, because each request wakes the connection's thread. */
-    private static final int ASKED_AT_ONCE = IN_FLIGHT / 2;
+    private static final int BATCHES_PER_REQUEST = WINDOW_BATCHES / 2;
     /**
      * The minimum interval between acknowledgements. The peer uses them only to sample latency, and acknowledging every
      * batch would cost both sides as much as the batch.
      */
-    private static final long ACKNOWLEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long ACK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final String peer;
     private final String selfId;
     private final String clusterId;
     private final InboundStream<TailRequest, TailBatch> call;
 
-    private long acknowledgedNanos = System.nanoTime() - ACKNOWLEDGE_NANOS;
+    private long lastAckNanos = System.nanoTime() - ACK_INTERVAL_NANOS;
 
     /** Called on the writer thread. */
     interface Events {
-        void batch(PeerTail from, TailBatch batch);
+        void onBatch(PeerTail from, TailBatch batch);
 
         /** The call has ended. {@code cause} is null if the peer completed it normally. */
-        void ended(PeerTail tail, @Nullable Throwable cause);
+        void onEnded(PeerTail tail, @Nullable Throwable cause);
     }
 
     PeerTail(String peer, String selfId, String clusterId, Executor writer, Events events) {
@@ -45,11 +45,11 @@ final class PeerTail {
         this.selfId = selfId;
         this.clusterId = clusterId;
         this.call = new InboundStream<>(
-                IN_FLIGHT,
-                ASKED_AT_ONCE,
+                WINDOW_BATCHES,
+                BATCHES_PER_REQUEST,
                 writer,
-                batch -> events.batch(this, batch),
-                cause -> events.ended(this, cause));
+                batch -> events.onBatch(this, batch),
+                cause -> events.onEnded(this, cause));
     }
 
     String peer() {
@@ -57,7 +57,7 @@ final class PeerTail {
     }
 
     /** Returns the {@link System#nanoTime} of the peer's last batch. */
-    long heardNanos() {
+    long lastReceivedNanos() {
         return call.lastReceivedNanos();
     }
 
@@ -77,8 +77,8 @@ final class PeerTail {
     /** Sends an acknowledgement now, or skips it if one was sent recently or the transport is full. */
     void acknowledge(Cursor applied) {
         long now = System.nanoTime();
-        if (now - acknowledgedNanos >= ACKNOWLEDGE_NANOS && call.isReady()) {
-            acknowledgedNanos = now;
+        if (now - lastAckNanos >= ACK_INTERVAL_NANOS && call.isReady()) {
+            lastAckNanos = now;
             send(request().addApplied(FeedMapper.position(applied)));
         }
     }

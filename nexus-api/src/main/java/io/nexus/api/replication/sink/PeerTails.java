@@ -23,100 +23,100 @@ final class PeerTails implements PeerTail.Events {
     private final Peers peers;
     private final Supplier<String> clusterId;
     private final Executor writer;
-    private final BiConsumer<String, TailBatch> batches;
-    private final Consumer<String> lost;
-    private final Map<String, Line> lines = new HashMap<>();
+    private final BiConsumer<String, TailBatch> batchHandler;
+    private final Consumer<String> peerLostHandler;
+    private final Map<String, Connection> connections = new HashMap<>();
 
     /**
      * Creates the registry without any calls.
      *
-     * @param batches receives each batch with the id of the peer that sent it
-     * @param lost notified when the call to a peer has ended
+     * @param batchHandler receives each batch with the id of the peer that sent it
+     * @param peerLostHandler notified when the call to a peer has ended
      */
     PeerTails(
             Peers peers,
             Supplier<String> clusterId,
             Executor writer,
-            BiConsumer<String, TailBatch> batches,
-            Consumer<String> lost) {
+            BiConsumer<String, TailBatch> batchHandler,
+            Consumer<String> peerLostHandler) {
         this.peers = peers;
         this.clusterId = clusterId;
         this.writer = writer;
-        this.batches = batches;
-        this.lost = lost;
+        this.batchHandler = batchHandler;
+        this.peerLostHandler = peerLostHandler;
     }
 
-    private record Line(PeerTail tail, Set<Integer> streams) {}
+    private record Connection(PeerTail tail, Set<Integer> streams) {}
 
     /** Subscribes to a stream from the cursor on. Returns false if the peer has left the cluster. */
     boolean subscribe(String peer, Cursor from) {
-        Line line = lines.get(peer);
-        if (line == null) {
+        Connection connection = connections.get(peer);
+        if (connection == null) {
             Channel channel = peers.live(peer);
             if (channel == null) {
                 return false;
             }
             PeerTail tail = new PeerTail(peer, peers.selfId(), clusterId.get(), writer, this);
             tail.open(channel);
-            line = new Line(tail, new TreeSet<>());
-            lines.put(peer, line);
+            connection = new Connection(tail, new TreeSet<>());
+            connections.put(peer, connection);
         }
-        line.streams.add(from.stream());
-        line.tail.subscribe(from);
+        connection.streams.add(from.stream());
+        connection.tail.subscribe(from);
         return true;
     }
 
     void unsubscribe(String peer, int stream) {
-        Line line = lines.get(peer);
-        if (line == null || !line.streams.remove(stream)) {
+        Connection connection = connections.get(peer);
+        if (connection == null || !connection.streams.remove(stream)) {
             return;
         }
-        if (line.streams.isEmpty()) {
-            lines.remove(peer);
-            line.tail.close();
+        if (connection.streams.isEmpty()) {
+            connections.remove(peer);
+            connection.tail.close();
         } else {
-            line.tail.unsubscribe(stream);
+            connection.tail.unsubscribe(stream);
         }
     }
 
     void acknowledge(String peer, Cursor applied) {
-        Line line = lines.get(peer);
-        if (line != null) {
-            line.tail.acknowledge(applied);
+        Connection connection = connections.get(peer);
+        if (connection != null) {
+            connection.tail.acknowledge(applied);
         }
     }
 
     /** Returns the {@link System#nanoTime} of the peer's last batch, or {@code otherwise} if there is no call to it. */
-    long heardNanos(String peer, long otherwise) {
-        Line line = lines.get(peer);
-        return line == null ? otherwise : line.tail.heardNanos();
+    long lastReceivedNanos(String peer, long otherwise) {
+        Connection connection = connections.get(peer);
+        return connection == null ? otherwise : connection.tail.lastReceivedNanos();
     }
 
     void close() {
-        lines.values().forEach(line -> line.tail.close());
-        lines.clear();
+        connections.values().forEach(connection -> connection.tail.close());
+        connections.clear();
     }
 
     @Override
-    public void batch(PeerTail from, TailBatch batch) {
-        Line line = lines.get(from.peer());
-        if (line != null && line.tail == from) {
-            batches.accept(from.peer(), batch);
+    public void onBatch(PeerTail from, TailBatch batch) {
+        Connection connection = connections.get(from.peer());
+        if (connection != null && connection.tail == from) {
+            batchHandler.accept(from.peer(), batch);
         }
     }
 
     @Override
-    public void ended(PeerTail tail, @Nullable Throwable cause) {
-        Line line = lines.get(tail.peer());
-        if (line == null || line.tail != tail) {
+    public void onEnded(PeerTail tail, @Nullable Throwable cause) {
+        Connection connection = connections.get(tail.peer());
+        if (connection == null || connection.tail != tail) {
             return;
         }
-        lines.remove(tail.peer());
+        connections.remove(tail.peer());
         LOG.atInfo()
                 .addKeyValue("peer", tail.peer())
-                .addKeyValue("streams", line.streams)
+                .addKeyValue("streams", connection.streams)
                 .addKeyValue("cause", String.valueOf(cause))
                 .log("Tail call ended");
-        lost.accept(tail.peer());
+        peerLostHandler.accept(tail.peer());
     }
 }

@@ -16,36 +16,36 @@ final class RepairSlot {
 
     private final int stream;
     private final SegmentStore store;
-    private final FollowContext node;
+    private final FollowContext context;
     private final SegmentRepair.Events events;
     private @Nullable SegmentRepair repair;
 
-    RepairSlot(int stream, SegmentStore store, FollowContext node, SegmentRepair.Events events) {
+    RepairSlot(int stream, SegmentStore store, FollowContext context, SegmentRepair.Events events) {
         this.stream = stream;
         this.store = store;
-        this.node = node;
+        this.context = context;
         this.events = events;
     }
 
     /** Starts a repair and abandons the previous one. Returns false if the peer has left the cluster. */
     boolean start(Effect.StartRepair start) {
         abandon();
-        Channel channel = node.peers().bulk(start.peer());
+        Channel channel = context.peers().bulk(start.peer());
         if (channel == null) {
             return false;
         }
-        RepairRequest first = RepairRequest.newBuilder()
-                .setClusterId(node.clusterId().get())
-                .setFrom(node.peers().selfId())
+        RepairRequest firstRequest = RepairRequest.newBuilder()
+                .setClusterId(context.clusterId().get())
+                .setFrom(context.peers().selfId())
                 .setStream(stream)
                 .build();
-        SegmentRepair started = new SegmentRepair(start.session(), store, channel, first, node, events);
+        SegmentRepair started = new SegmentRepair(start.session(), store, channel, firstRequest, context, events);
         repair = started;
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", start.peer())
                 .log("Repair started");
-        node.repairs().execute(started);
+        context.repairs().execute(started);
         return true;
     }
 
@@ -61,12 +61,12 @@ final class RepairSlot {
      */
     boolean correct(Effect.Correct correct) {
         SegmentRepair current = repair;
-        Recount found = current == null ? null : current.found();
-        if (current == null || found == null) {
+        Recount recount = current == null ? null : current.localRecount();
+        if (current == null || recount == null) {
             return false;
         }
         try {
-            store.correct(found, correct.position(), correct.changes());
+            store.correct(recount, correct.position(), correct.changes());
         } catch (DigestMismatch | IllegalArgumentException e) {
             LOG.atWarn()
                     .addKeyValue("stream", stream)
@@ -74,13 +74,13 @@ final class RepairSlot {
                     .log("The store rejected the corrections of a repair");
             return false;
         }
-        node.metrics().repaired(correct.changes().size());
+        context.metrics().repaired(correct.changes().size());
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("rows", correct.changes().size())
                 .addKeyValue("seq", correct.position().seq())
                 .log("Repair corrected rows");
-        node.repairs().execute(() -> current.verify(correct.position()));
+        context.repairs().execute(() -> current.verify(correct.position()));
         return true;
     }
 

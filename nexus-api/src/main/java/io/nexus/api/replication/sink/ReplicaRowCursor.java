@@ -44,7 +44,7 @@ public abstract class ReplicaRowCursor implements AutoCloseable {
             if (snapshot == null) {
                 throw new IOException("This node has no replica of segment " + segment + ".");
             }
-            return new Own(snapshot);
+            return new Local(snapshot);
         }
         Channel channel = peers.bulk(node);
         if (channel == null) {
@@ -56,18 +56,18 @@ public abstract class ReplicaRowCursor implements AutoCloseable {
     }
 
     private static final class Remote extends ReplicaRowCursor {
-        private final SnapshotReceiver chunks;
+        private final SnapshotReceiver receiver;
         private final Queue<RowChange> rows = new ArrayDeque<>();
         private @Nullable Position position;
 
-        private Remote(SnapshotReceiver chunks) {
-            this.chunks = chunks;
+        private Remote(SnapshotReceiver receiver) {
+            this.receiver = receiver;
         }
 
         @Override
         public @Nullable RowChange next() throws IOException, InterruptedException {
             while (rows.isEmpty() && position == null) {
-                CatchUpChunk chunk = chunks.next();
+                CatchUpChunk chunk = receiver.next();
                 try {
                     if (chunk.getLast()) {
                         position = FeedMapper.position(chunk);
@@ -83,40 +83,40 @@ public abstract class ReplicaRowCursor implements AutoCloseable {
 
         @Override
         public Position position() throws IOException {
-            Position told = position;
-            if (told == null) {
+            Position received = position;
+            if (received == null) {
                 throw new IOException("The position is unknown until all rows have been read.");
             }
-            return told;
+            return received;
         }
 
         @Override
         public void close() {
-            chunks.close();
+            receiver.close();
         }
     }
 
-    private static final class Own extends ReplicaRowCursor {
+    private static final class Local extends ReplicaRowCursor {
         private static final int PAGE_ROWS = 1_000;
 
         private final StoreSnapshot snapshot;
         private final Queue<RowChange> rows = new ArrayDeque<>();
         private byte[] from = new byte[0];
-        private boolean ended;
+        private boolean exhausted;
 
-        private Own(StoreSnapshot snapshot) {
+        private Local(StoreSnapshot snapshot) {
             this.snapshot = snapshot;
         }
 
         @Override
         public @Nullable RowChange next() {
-            if (rows.isEmpty() && !ended) {
+            if (rows.isEmpty() && !exhausted) {
                 snapshot.scan(new byte[0], from, (key, value) -> {
                     rows.add(new RowChange(key.clone(), value.clone()));
                     from = Arrays.copyOf(key, key.length + 1); // The smallest key after this one.
                     return rows.size() < PAGE_ROWS;
                 });
-                ended = rows.size() < PAGE_ROWS;
+                exhausted = rows.size() < PAGE_ROWS;
             }
             return rows.poll();
         }

@@ -38,7 +38,7 @@ public final class SegmentPuller implements SegmentSource {
      * The number of change sets by which a peer may lag and still count as a source. It catches up quickly once this
      * replica stops advancing.
      */
-    private static final long LAG_MAX = 1_000;
+    private static final long MAX_SOURCE_LAG_CHANGE_SETS = 1_000;
 
     private final PeerProgress progress;
     private final Peers peers;
@@ -69,28 +69,29 @@ public final class SegmentPuller implements SegmentSource {
 
     @Override
     public boolean isThere(int segment, SegmentStore store) {
-        Position here = store.position();
-        return here != null
+        Position localPosition = store.position();
+        return localPosition != null
                 && progress.of(segment).stream()
-                        .anyMatch(copy -> copy.live()
-                                && cluster.liveness(copy.nodeId()).state() == ClusterView.State.UP
-                                && copy.incarnation() == here.incarnation()
-                                && copy.seq() > 0
-                                && here.seq() - copy.seq() <= LAG_MAX);
+                        .anyMatch(replica -> replica.live()
+                                && cluster.liveness(replica.nodeId()).state() == ClusterView.State.UP
+                                && replica.incarnation() == localPosition.incarnation()
+                                && replica.seq() > 0
+                                && localPosition.seq() - replica.seq() <= MAX_SOURCE_LAG_CHANGE_SETS);
     }
 
     @Override
-    public void pull(int segment, int minIncarnation, long minLogIndex, boolean anew, SegmentStore store)
+    public void pull(int segment, int minIncarnation, long minLogIndex, boolean ignoreLocalRows, SegmentStore store)
             throws Exception {
-        Position here = anew ? null : store.position();
-        ByteString known = here == null ? ByteString.EMPTY : ByteString.copyFrom(PositionCodec.encode(here));
+        Position localPosition = ignoreLocalRows ? null : store.position();
+        ByteString known =
+                localPosition == null ? ByteString.EMPTY : ByteString.copyFrom(PositionCodec.encode(localPosition));
         CatchUpRequest request = SnapshotReceiver.request(cluster.plan().clusterId(), peers.selfId(), segment)
                 .setMinIncarnation(minIncarnation)
                 .setMinLogIndex(minLogIndex)
                 .setKnown(known)
                 .build();
-        IOException refused = new IOException("No node could provide a snapshot of segment " + segment + ".");
-        for (String peer : upstreams.sources(segment)) {
+        IOException failure = new IOException("No node could provide a snapshot of segment " + segment + ".");
+        for (String peer : upstreams.snapshotSources(segment)) {
             try {
                 pullFrom(peer, request, store);
                 return;
@@ -100,10 +101,10 @@ public final class SegmentPuller implements SegmentSource {
                         .addKeyValue("peer", peer)
                         .setCause(e)
                         .log("Could not pull the segment's snapshot from a peer");
-                refused.addSuppressed(e);
+                failure.addSuppressed(e);
             }
         }
-        throw refused;
+        throw failure;
     }
 
     private void pullFrom(String peer, CatchUpRequest request, SegmentStore store)
@@ -112,11 +113,11 @@ public final class SegmentPuller implements SegmentSource {
         if (channel == null) {
             throw new IOException("Node " + peer + " has left the cluster.");
         }
-        try (SnapshotReceiver chunks = new SnapshotReceiver(channel, request)) {
-            CatchUpChunk first = chunks.next();
-            if (!first.getLast() || !goOn(store, request, FeedMapper.position(first))) {
+        try (SnapshotReceiver receiver = new SnapshotReceiver(channel, request)) {
+            CatchUpChunk first = receiver.next();
+            if (!first.getLast() || !advanceIfRowsMatch(store, request, FeedMapper.position(first))) {
                 try (SegmentStore.Install install = store.install()) {
-                    install(install, first, chunks, store);
+                    install(install, first, receiver, store);
                 }
                 listener.onInstalled(request.getStream());
             }
@@ -129,26 +130,27 @@ public final class SegmentPuller implements SegmentSource {
      * If the store already has the peer's rows, adopts the peer's log position and returns true. The listener is not
      * notified, because that would mark a suspect replica as trusted.
      */
-    private static boolean goOn(SegmentStore store, CatchUpRequest request, Position there) {
-        boolean isKnown = FeedMapper.isKnown(request, there);
-        Position here = store.position();
-        if (isKnown && here != null && here.index() < there.index()) {
-            store.advance(there.term(), there.index(), there.clockMillis());
+    private static boolean advanceIfRowsMatch(SegmentStore store, CatchUpRequest request, Position peerPosition) {
+        boolean rowsMatch = FeedMapper.requesterHasRows(request, peerPosition);
+        Position localPosition = store.position();
+        if (rowsMatch && localPosition != null && localPosition.index() < peerPosition.index()) {
+            store.advance(peerPosition.term(), peerPosition.index(), peerPosition.clockMillis());
         }
-        return isKnown;
+        return rowsMatch;
     }
 
-    private void install(SegmentStore.Install install, CatchUpChunk first, SnapshotReceiver chunks, SegmentStore store)
+    private void install(
+            SegmentStore.Install install, CatchUpChunk first, SnapshotReceiver receiver, SegmentStore store)
             throws IOException, InterruptedException {
         Branches branches = Branches.NONE;
-        for (CatchUpChunk chunk = first; ; chunk = chunks.next()) {
+        for (CatchUpChunk chunk = first; ; chunk = receiver.next()) {
             if (chunk.getLast()) {
                 Position position = FeedMapper.position(chunk);
-                leave(store, position, branches);
+                notifyIfBranchChanges(store, position, branches);
                 install.finish(position);
                 return;
             }
-            metrics.caughtUp(chunk.getRows().size());
+            metrics.snapshotBytesReceived(chunk.getRows().size());
             List<RowChange> rows = FeedMapper.rows(chunk);
             SnapshotReceiver.putRows(install, rows);
             for (RowChange row : rows) {
@@ -160,10 +162,11 @@ public final class SegmentPuller implements SegmentSource {
         }
     }
 
-    private void leave(SegmentStore store, Position next, Branches branches) throws InterruptedException {
+    private void notifyIfBranchChanges(SegmentStore store, Position next, Branches branches)
+            throws InterruptedException {
         try (SegmentStore.StoreSnapshot rows = store.snapshot()) {
             if (rows != null && !rows.position().sameBranch(next)) {
-                listener.onLeaving(rows, branches);
+                listener.beforeBranchReplaced(rows, branches);
                 if (Thread.interrupted()) {
                     throw new InterruptedException(
                             "Interrupted while saving the changes of the old branch; some may be unsaved.");

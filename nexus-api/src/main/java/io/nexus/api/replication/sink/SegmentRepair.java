@@ -38,84 +38,89 @@ import org.slf4j.LoggerFactory;
 final class SegmentRepair implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentRepair.class);
 
-    private static final long DECISION_SECONDS = 30;
+    private static final long ACCEPT_TIMEOUT_SECONDS = 30;
 
-    private final long session;
+    private final long transferId;
     private final SegmentStore store;
     private final Channel channel;
-    private final RepairRequest first;
-    private final FollowContext node;
+    private final RepairRequest firstRequest;
+    private final FollowContext context;
     private final Events events;
     private final RepairCall call = new RepairCall();
-    private final CompletableFuture<Void> decision = new CompletableFuture<>();
-    private volatile @Nullable Recount found;
-    private volatile boolean over;
+    private final CompletableFuture<Void> offerAccepted = new CompletableFuture<>();
+    private volatile @Nullable Recount localRecount;
+    private volatile boolean abandoned;
 
     /** Called on the writer thread until the repair is abandoned. */
     interface Events {
-        void repairOffered(long session, Position of);
+        void repairOffered(long transferId, Position position);
 
-        void repairFound(long session, Position of, boolean ownIntact, List<RowChange> changes);
+        void repairFound(long transferId, Position position, boolean localIntact, List<RowChange> changes);
 
         /** Reports the result of verifying the rows after the corrections. */
-        void repairVerified(long session, Position of, boolean intact);
+        void repairVerified(long transferId, Position position, boolean intact);
 
-        void repairFailed(long session, RepairFailure failure, boolean ownIntact);
+        void repairFailed(long transferId, RepairFailure failure, boolean localIntact);
     }
 
     SegmentRepair(
-            long session, SegmentStore store, Channel channel, RepairRequest first, FollowContext node, Events events) {
-        this.session = session;
+            long transferId,
+            SegmentStore store,
+            Channel channel,
+            RepairRequest firstRequest,
+            FollowContext context,
+            Events events) {
+        this.transferId = transferId;
         this.store = store;
         this.channel = channel;
-        this.first = first;
-        this.node = node;
+        this.firstRequest = firstRequest;
+        this.context = context;
         this.events = events;
     }
 
     /** Returns the recomputed digest and counts of the local replica, or null until they are computed. */
     @Nullable
-    Recount found() {
-        return found;
+    Recount localRecount() {
+        return localRecount;
     }
 
     /** Lets the repair continue after the writer thread has accepted the peer's snapshot position. */
     void proceed() {
-        decision.complete(null);
+        offerAccepted.complete(null);
     }
 
     /** Cancels the repair. No event is delivered afterwards. */
     void abandon() {
-        over = true;
-        decision.cancel(false);
+        abandoned = true;
+        offerAccepted.cancel(false);
         call.cancel();
     }
 
     @Override
     public void run() {
-        if (over) {
+        if (abandoned) {
             return;
         }
         try (SegmentStore.StoreSnapshot snapshot = store.snapshot()) {
             if (snapshot == null) {
                 throw new IOException("The segment has no local rows to repair.");
             }
-            Recount own = snapshot.recount(new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND));
-            found = own;
+            Recount local = snapshot.recount(new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND));
+            localRecount = local;
             call.start(channel);
-            reconcile(snapshot, own);
+            reconcile(snapshot, local);
         } catch (IOException | CorruptBytes | ExecutionException | TimeoutException e) {
-            boolean wrong = e instanceof IOException io && RepairCall.sourceIsWrong(io);
+            boolean sourceCorrupt = e instanceof IOException io && RepairCall.isSourceCorrupt(io);
             LOG.atInfo()
                     .addKeyValue("stream", store.segment())
-                    .addKeyValue("sourceWrong", wrong)
+                    .addKeyValue("sourceWrong", sourceCorrupt)
                     .setCause(e)
                     .log("Repair failed");
-            failed(wrong ? RepairFailure.SOURCE_WRONG : RepairFailure.BROKEN);
-        } catch (InterruptedException | ReadRateLimiter.Interrupted e) {
+            failed(sourceCorrupt ? RepairFailure.SOURCE_WRONG : RepairFailure.BROKEN);
+        } catch (InterruptedException | ReadRateLimiter.ScanInterruptedException e) {
             Thread.currentThread().interrupt(); // The node is stopping.
         } catch (IllegalStateException e) {
-            if (!over) {
+            if (!abandoned) {
                 throw e;
             }
             LOG.atDebug().addKeyValue("stream", store.segment()).log("Repair was abandoned while it waited");
@@ -124,35 +129,35 @@ final class SegmentRepair implements Runnable {
         }
     }
 
-    private void reconcile(SegmentStore.StoreSnapshot snapshot, Recount own)
+    private void reconcile(SegmentStore.StoreSnapshot snapshot, Recount local)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        RepairReply offer = call.ask(first);
-        Position theirs = RepairMapper.position(offer);
-        RangePrint goal = RepairMapper.whole(offer);
-        tell(() -> events.repairOffered(session, theirs));
-        decision.get(DECISION_SECONDS, TimeUnit.SECONDS);
-        if (!theirs.sameBranch(snapshot.position())) {
-            node.listener().onLeaving(snapshot, branches());
+        RepairReply offer = call.exchange(firstRequest);
+        Position peerPosition = RepairMapper.position(offer);
+        RangePrint target = RepairMapper.segmentFingerprint(offer);
+        deliver(() -> events.repairOffered(transferId, peerPosition));
+        offerAccepted.get(ACCEPT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        if (!peerPosition.sameBranch(snapshot.position())) {
+            context.listener().beforeBranchReplaced(snapshot, branches());
             if (Thread.interrupted()) {
                 throw new InterruptedException(
                         "Interrupted while saving the changes of the old branch; some may be unsaved.");
             }
         }
-        RangePrint before = new RangePrint(KeyRange.ALL, own.rows(), own.digest());
+        RangePrint before = new RangePrint(KeyRange.ALL, local.rows(), local.digest());
         RepairPlan plan = new RepairPlan(
-                new SnapshotRows(snapshot, new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND)), before, goal);
+                new SnapshotRows(snapshot, new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND)), before, target);
         Next next = plan.next();
         while (true) {
             if (next instanceof Next.Expand expand) {
-                next = plan.expanded(RepairMapper.expansions(ask(RepairMapper.question(expand))));
+                next = plan.expanded(RepairMapper.expansions(exchange(RepairMapper.request(expand))));
             } else if (next instanceof Next.Fetch fetch) {
-                next = plan.fetched(RepairMapper.rows(ask(RepairMapper.question(fetch))));
+                next = plan.fetched(RepairMapper.rows(exchange(RepairMapper.request(fetch))));
             } else {
                 break;
             }
         }
         if (next instanceof Next.Correct correct) {
-            tell(() -> events.repairFound(session, theirs, own.intact(), correct.changes()));
+            deliver(() -> events.repairFound(transferId, peerPosition, local.intact(), correct.changes()));
         } else {
             failed(next instanceof Next.TooMuch ? RepairFailure.TOO_MUCH : RepairFailure.MISFIT);
         }
@@ -161,37 +166,38 @@ final class SegmentRepair implements Runnable {
     /** Fetches the fork table of the peer's replica. */
     private Branches branches() throws IOException, InterruptedException {
         Next.Fetch row = new Next.Fetch(List.of(RowKeys.branches()));
-        byte[] value = RepairMapper.rows(ask(RepairMapper.question(row))).get(0).value();
+        byte[] value =
+                RepairMapper.rows(exchange(RepairMapper.request(row))).get(0).value();
         return value == null ? Branches.NONE : BranchesRow.decode(value);
     }
 
-    private RepairReply ask(RepairRequest question) throws IOException, InterruptedException {
-        RepairReply reply = call.ask(question);
-        node.metrics().repairBytes((long) question.getSerializedSize() + reply.getSerializedSize());
+    private RepairReply exchange(RepairRequest request) throws IOException, InterruptedException {
+        RepairReply reply = call.exchange(request);
+        context.metrics().repairBytes((long) request.getSerializedSize() + reply.getSerializedSize());
         return reply;
     }
 
     /** Verifies the rows after the corrections were applied. Runs on the repair thread. */
-    void verify(Position of) {
+    void verify(Position position) {
         try (SegmentStore.StoreSnapshot snapshot = store.snapshot()) {
             boolean intact = snapshot != null
                     && snapshot.recount(new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND))
                             .intact();
-            tell(() -> events.repairVerified(session, of, intact));
-        } catch (ReadRateLimiter.Interrupted e) {
+            deliver(() -> events.repairVerified(transferId, position, intact));
+        } catch (ReadRateLimiter.ScanInterruptedException e) {
             Thread.currentThread().interrupt(); // The node is stopping.
         }
     }
 
     private void failed(RepairFailure failure) {
-        Recount own = found;
-        boolean intact = own != null && own.intact();
-        tell(() -> events.repairFailed(session, failure, intact));
+        Recount local = localRecount;
+        boolean intact = local != null && local.intact();
+        deliver(() -> events.repairFailed(transferId, failure, intact));
     }
 
-    private void tell(Runnable event) {
-        node.writer().execute(() -> {
-            if (!over) {
+    private void deliver(Runnable event) {
+        context.writer().execute(() -> {
+            if (!abandoned) {
                 event.run();
             }
         });

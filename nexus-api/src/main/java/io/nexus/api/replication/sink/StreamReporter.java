@@ -12,57 +12,57 @@ final class StreamReporter {
     private static final Logger LOG = LoggerFactory.getLogger(StreamReporter.class);
 
     private final int stream;
-    private final FollowContext node;
+    private final FollowContext context;
 
-    StreamReporter(int stream, FollowContext node) {
+    StreamReporter(int stream, FollowContext context) {
         this.stream = stream;
-        this.node = node;
+        this.context = context;
     }
 
-    void left(@Nullable String upstream, Effect.Why why) {
+    void upstreamLeft(@Nullable String upstream, Effect.Why reason) {
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("upstream", upstream)
-                .addKeyValue("why", why)
+                .addKeyValue("why", reason)
                 .log("Left the upstream");
     }
 
-    void live(@Nullable String upstream, Position at) {
+    void live(@Nullable String upstream, Position position) {
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("upstream", upstream)
-                .addKeyValue("seq", at.seq())
+                .addKeyValue("seq", position.seq())
                 .log("Read replica is caught up");
     }
 
-    void suspect(Position at, Effect.Why why) {
-        node.metrics().diverged();
-        node.listener().onSuspect(stream);
+    void suspect(Position position, Effect.Why reason) {
+        context.metrics().diverged();
+        context.listener().onSuspect(stream);
         LOG.atError()
                 .addKeyValue("stream", stream)
-                .addKeyValue("position", at)
-                .addKeyValue("why", why)
+                .addKeyValue("position", position)
+                .addKeyValue("why", reason)
                 .log("Read replica diverged and will be repaired");
     }
 
-    void superseded(Position at) {
-        node.listener().onSuspect(stream);
+    void superseded(Position position) {
+        context.listener().onSuspect(stream);
         LOG.atWarn()
                 .addKeyValue("stream", stream)
-                .addKeyValue("position", at)
+                .addKeyValue("position", position)
                 .log("A recovery superseded this read replica's branch; it will be reconciled");
     }
 
     /** Reports that a superseded replica is replaced by a snapshot, because its repairs failed too often. */
-    void givenUp(Position at) {
+    void repairGivenUp(Position position) {
         LOG.atError()
                 .addKeyValue("stream", stream)
-                .addKeyValue("position", at)
+                .addKeyValue("position", position)
                 .log("Replacing a superseded read replica with a snapshot; changes that only it held are lost"
                         + " unless a repair had begun");
     }
 
-    void corruptStep(String peer, CorruptBytes cause) {
+    void corruptChangeSet(String peer, CorruptBytes cause) {
         LOG.atWarn()
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", peer)

@@ -9,26 +9,26 @@ import java.util.concurrent.TimeUnit;
  * behind them itself. Writer thread only.
  */
 final class UpstreamMonitor {
-    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long OVERTAKEN_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long LAGGING_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int HEADS_MAX = 64;
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long CATCH_UP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long MAX_LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long LAG_TOLERANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_TRACKED_HEADS = 64;
 
     /**
      * The highest known seqs that the upstream has not reported reaching, with the time each was seen. Oldest first.
      */
-    private final Deque<Head> ahead = new ArrayDeque<>();
+    private final Deque<Head> unreachedHeads = new ArrayDeque<>();
 
     private long chosenNanos;
-    private long target = -1;
+    private long targetSeq = -1;
     private long targetNanos;
     private boolean lagging;
-    private long laggingNanos;
+    private long laggingSinceNanos;
 
     private record Head(long seq, long nanos) {}
 
-    enum Finding {
+    enum Health {
         FINE,
         SILENT,
         /** This node has not reached the seq that another node had three seconds ago. */
@@ -37,50 +37,52 @@ final class UpstreamMonitor {
         LAGGING
     }
 
-    void chosen(long nowNanos) {
+    void reset(long nowNanos) {
         chosenNanos = nowNanos;
         targetNanos = nowNanos;
-        target = -1; // The old target may belong to a superseded branch.
-        ahead.clear();
+        targetSeq = -1; // The old target may belong to a superseded branch.
+        unreachedHeads.clear();
         lagging = false;
     }
 
     /**
      * Evaluates the upstream.
      *
-     * @param heardNanos the time of the upstream's last message
+     * @param lastReceivedNanos the time of the upstream's last message
      * @param seq the seq of the local replica
      * @param upstreamSeq the seq that the upstream reported, or -1 if it is unknown
-     * @param bestKnown the highest seq that any peer reported
+     * @param highestKnownSeq the highest seq that any peer reported
      */
-    Finding look(long nowNanos, long heardNanos, long seq, long upstreamSeq, long bestKnown) {
-        boolean newCall = heardNanos - chosenNanos < 0;
-        if (nowNanos - (newCall ? chosenNanos : heardNanos) > SILENT_NANOS) {
-            return Finding.SILENT;
+    Health check(long nowNanos, long lastReceivedNanos, long seq, long upstreamSeq, long highestKnownSeq) {
+        boolean nothingSinceChosen = lastReceivedNanos - chosenNanos < 0;
+        if (nowNanos - (nothingSinceChosen ? chosenNanos : lastReceivedNanos) > IDLE_TIMEOUT_NANOS) {
+            return Health.SILENT;
         }
-        if (seq >= target) {
-            target = bestKnown;
+        if (seq >= targetSeq) {
+            targetSeq = highestKnownSeq;
             targetNanos = nowNanos;
         }
-        if (nowNanos - targetNanos > OVERTAKEN_NANOS) {
-            return Finding.OVERTAKEN;
+        if (nowNanos - targetNanos > CATCH_UP_TIMEOUT_NANOS) {
+            return Health.OVERTAKEN;
         }
-        return upstreamSeq >= 0 && lagsForLong(nowNanos, upstreamSeq, bestKnown) ? Finding.LAGGING : Finding.FINE;
+        return upstreamSeq >= 0 && hasLaggedTooLong(nowNanos, upstreamSeq, highestKnownSeq)
+                ? Health.LAGGING
+                : Health.FINE;
     }
 
-    private boolean lagsForLong(long nowNanos, long upstreamSeq, long bestKnown) {
-        Head last = ahead.peekLast();
-        if (ahead.size() < HEADS_MAX && (last == null || bestKnown > last.seq)) {
-            ahead.addLast(new Head(bestKnown, nowNanos));
+    private boolean hasLaggedTooLong(long nowNanos, long upstreamSeq, long highestKnownSeq) {
+        Head last = unreachedHeads.peekLast();
+        if (unreachedHeads.size() < MAX_TRACKED_HEADS && (last == null || highestKnownSeq > last.seq)) {
+            unreachedHeads.addLast(new Head(highestKnownSeq, nowNanos));
         }
-        while (!ahead.isEmpty() && ahead.getFirst().seq <= upstreamSeq) {
-            ahead.removeFirst();
+        while (!unreachedHeads.isEmpty() && unreachedHeads.getFirst().seq <= upstreamSeq) {
+            unreachedHeads.removeFirst();
         }
-        boolean behind = !ahead.isEmpty() && nowNanos - ahead.getFirst().nanos > LAG_NANOS;
+        boolean behind = !unreachedHeads.isEmpty() && nowNanos - unreachedHeads.getFirst().nanos > MAX_LAG_NANOS;
         if (behind && !lagging) {
-            laggingNanos = nowNanos;
+            laggingSinceNanos = nowNanos;
         }
         lagging = behind;
-        return lagging && nowNanos - laggingNanos > LAGGING_NANOS;
+        return lagging && nowNanos - laggingSinceNanos > LAG_TOLERANCE_NANOS;
     }
 }

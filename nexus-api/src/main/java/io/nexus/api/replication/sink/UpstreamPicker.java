@@ -24,23 +24,23 @@ final class UpstreamPicker {
      * The delay before a full peer is tried again while the stream has no upstream. With an upstream, the longer delay
      * below applies.
      */
-    private static final long FULL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long FULL_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long FULL_CALM_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long FULL_RETRY_WITH_UPSTREAM_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** A path of this length is longer than in the fan-out tree of any cluster. */
-    private static final int VIA_MAX = 8;
+    private static final int MAX_PATH_LENGTH = 8;
 
     private final int stream;
-    private final FollowContext node;
-    private final PeerBackoff avoided = new PeerBackoff();
-    private final UpstreamMonitor watch = new UpstreamMonitor();
-    private final Map<String, Long> fullAt = new HashMap<>();
-    private final Set<String> named = new LinkedHashSet<>();
+    private final FollowContext context;
+    private final PeerBackoff backoff = new PeerBackoff();
+    private final UpstreamMonitor monitor = new UpstreamMonitor();
+    private final Map<String, Long> fullAtNanos = new HashMap<>();
+    private final Set<String> suggested = new LinkedHashSet<>();
     private List<String> via = List.of();
 
-    UpstreamPicker(int stream, FollowContext node) {
+    UpstreamPicker(int stream, FollowContext context) {
         this.stream = stream;
-        this.node = node;
+        this.context = context;
     }
 
     /** Returns the upstream to follow now, or nothing if no node is suitable. */
@@ -49,98 +49,99 @@ final class UpstreamPicker {
     }
 
     /** Like {@link #pick}, but falls back to a peer that is in backoff. */
-    Optional<Upstream> pickAnother(StreamReceiver receiver, long now) {
+    Optional<Upstream> pickReplacement(StreamReceiver receiver, long now) {
         Optional<Upstream> other = choose(receiver, now, false);
         return other.isPresent() ? other : choose(receiver, now, true);
     }
 
-    private Optional<Upstream> choose(StreamReceiver receiver, long now, boolean anybody) {
-        Optional<Upstream> chosen = node.upstreams()
+    private Optional<Upstream> choose(StreamReceiver receiver, long now, boolean ignoreBackoff) {
+        Optional<Upstream> chosen = context.upstreams()
                 .choose(
                         stream,
-                        new UpstreamPolicy.Terms(
-                                peer -> (anybody || avoided.allows(peer, now)) && !isFull(peer, now, FULL_NANOS),
+                        new UpstreamPolicy.Constraints(
+                                peer -> (ignoreBackoff || backoff.allows(peer, now))
+                                        && !isFull(peer, now, FULL_RETRY_NANOS),
                                 receiver::tooOldAt,
-                                List.copyOf(named)),
+                                List.copyOf(suggested)),
                         receiver.position(),
                         receiver.suspect() || receiver.superseded());
-        chosen.ifPresent(upstream -> watch.chosen(now));
+        chosen.ifPresent(upstream -> monitor.reset(now));
         return chosen;
     }
 
     /** Checks the health of the current upstream. */
-    UpstreamMonitor.Finding look(String upstream, Position here, long now) {
-        UpstreamMonitor.Finding finding = watch.look(
+    UpstreamMonitor.Health checkHealth(String upstream, Position localPosition, long now) {
+        UpstreamMonitor.Health health = monitor.check(
                 now,
-                node.tails().heardNanos(upstream, now),
-                here.seq(),
-                node.upstreams().known(stream, here.incarnation(), upstream),
-                node.upstreams().bestKnown(stream, here.incarnation()));
-        if (finding != UpstreamMonitor.Finding.FINE) {
+                context.tails().lastReceivedNanos(upstream, now),
+                localPosition.seq(),
+                context.upstreams().reportedSeq(stream, localPosition.incarnation(), upstream),
+                context.upstreams().highestKnownSeq(stream, localPosition.incarnation()));
+        if (health != UpstreamMonitor.Health.FINE) {
             LOG.atInfo()
                     .addKeyValue("stream", stream)
                     .addKeyValue("upstream", upstream)
-                    .addKeyValue("finding", finding)
+                    .addKeyValue("finding", health)
                     .log("Upstream is silent or lagging");
         }
-        return finding;
+        return health;
     }
 
     /** Returns true if the upstream is a read replica although a voting replica is available. */
-    boolean betterThan(String upstream, StreamReceiver receiver, long now) {
-        return node.upstreams()
-                .betterThan(
+    boolean hasBetterUpstream(String upstream, StreamReceiver receiver, long now) {
+        return context.upstreams()
+                .hasBetterUpstream(
                         stream,
                         upstream,
-                        peer -> avoided.allows(peer, now) && !isFull(peer, now, FULL_CALM_NANOS),
+                        peer -> backoff.allows(peer, now) && !isFull(peer, now, FULL_RETRY_WITH_UPSTREAM_NANOS),
                         receiver::tooOldAt);
     }
 
     void failed(String peer, long now) {
-        avoided.add(peer, now);
+        backoff.failed(peer, now);
     }
 
     void succeeded() {
-        avoided.succeeded();
+        backoff.succeeded();
     }
 
     /** Records that the peer is at its fan-out limit and suggested its own downstream nodes instead. */
-    void full(String peer, List<String> instead, long now) {
-        if (fullAt.values().stream().allMatch(at -> now - at > FULL_NANOS)) {
-            named.clear(); // The earlier suggestions may be out of date.
+    void markFull(String peer, List<String> alternatives, long now) {
+        if (fullAtNanos.values().stream().allMatch(at -> now - at > FULL_RETRY_NANOS)) {
+            suggested.clear(); // The earlier suggestions may be out of date.
         }
-        fullAt.put(peer, now);
-        instead.stream().filter(id -> !id.equals(node.peers().selfId())).forEach(named::add);
+        fullAtNanos.put(peer, now);
+        alternatives.stream().filter(id -> !id.equals(context.peers().selfId())).forEach(suggested::add);
     }
 
     /**
      * Returns true if the path contains this node or is too long. Each node passes its path on to its downstream nodes,
      * so a node that closes a cycle finds its own id.
      */
-    boolean goesInCircles(List<String> via) {
-        return via.contains(node.peers().selfId()) || via.size() >= VIA_MAX;
+    boolean isInvalidPath(List<String> via) {
+        return via.contains(context.peers().selfId()) || via.size() >= MAX_PATH_LENGTH;
     }
 
     /** Publishes the path on which this node receives the stream, for its downstream nodes. */
-    void comesBy(List<String> toUpstream, String upstream) {
-        List<String> way = new ArrayList<>(toUpstream);
-        way.add(upstream);
-        tell(way);
+    void setPath(List<String> toUpstream, String upstream) {
+        List<String> path = new ArrayList<>(toUpstream);
+        path.add(upstream);
+        publishPath(path);
     }
 
-    void comesFromNobody() {
-        tell(List.of());
+    void clearPath() {
+        publishPath(List.of());
     }
 
-    private void tell(List<String> way) {
-        if (!way.equals(via)) {
-            via = List.copyOf(way);
-            node.listener().onUpstream(stream, via);
+    private void publishPath(List<String> path) {
+        if (!path.equals(via)) {
+            via = List.copyOf(path);
+            context.listener().onUpstream(stream, via);
         }
     }
 
     private boolean isFull(String peer, long now, long forNanos) {
-        Long at = fullAt.get(peer);
+        Long at = fullAtNanos.get(peer);
         return at != null && now - at <= forNanos;
     }
 }

@@ -20,16 +20,18 @@ final class UpstreamPolicy {
     /**
      * A possible upstream, as of its last heartbeat.
      *
-     * @param member the node is assigned a voting replica of the segment
+     * @param voter the node is assigned a voting replica of the segment
      * @param seq the seq of its replica, or -1 if it has not reported one
      */
-    record Candidate(String nodeId, boolean owner, boolean member, boolean live, int incarnation, long seq) {
-        boolean behind(Position here) {
-            return incarnation < here.incarnation() || (incarnation == here.incarnation() && seq < here.seq());
+    record Candidate(String nodeId, boolean leader, boolean voter, boolean live, int incarnation, long seq) {
+        boolean behind(Position localPosition) {
+            return incarnation < localPosition.incarnation()
+                    || (incarnation == localPosition.incarnation() && seq < localPosition.seq());
         }
 
-        boolean ahead(Position here) {
-            return incarnation > here.incarnation() || (incarnation == here.incarnation() && seq > here.seq());
+        boolean ahead(Position localPosition) {
+            return incarnation > localPosition.incarnation()
+                    || (incarnation == localPosition.incarnation() && seq > localPosition.seq());
         }
 
         /**
@@ -37,9 +39,9 @@ final class UpstreamPolicy {
          * whose last report may be older than the change sets that it has sent.
          */
         @Nullable
-        Cursor head(Position here) {
-            boolean known = !member && seq >= 0 && incarnation == here.incarnation();
-            return known ? Cursor.at(here).atSeq(seq) : null;
+        Cursor head(Position localPosition) {
+            boolean known = !voter && seq >= 0 && incarnation == localPosition.incarnation();
+            return known ? Cursor.at(localPosition).atSeq(seq) : null;
         }
     }
 
@@ -48,13 +50,13 @@ final class UpstreamPolicy {
      *
      * @param reachable true for a node that is up, not in backoff and not at its fan-out limit
      * @param tooOld true for a node that no longer has the change sets after this node's position
-     * @param named the read replicas that a full node suggested, best first. They are assumed to be nearly caught up
+     * @param suggested the read replicas that a full node suggested, best first. They are assumed to be nearly caught up
      *     with it.
      */
-    record Terms(Predicate<String> reachable, Predicate<String> tooOld, List<String> named) {
+    record Constraints(Predicate<String> reachable, Predicate<String> tooOld, List<String> suggested) {
         private int rank(Candidate candidate) {
-            int at = named.indexOf(candidate.nodeId);
-            return at < 0 ? named.size() : at;
+            int index = suggested.indexOf(candidate.nodeId);
+            return index < 0 ? suggested.size() : index;
         }
     }
 
@@ -63,30 +65,35 @@ final class UpstreamPolicy {
      *
      * @param replace the local replica must be replaced, so a node at the same position is suitable too
      */
-    static Optional<Upstream> choose(List<Candidate> candidates, Terms terms, Position here, boolean replace) {
+    static Optional<Upstream> choose(
+            List<Candidate> candidates, Constraints constraints, Position localPosition, boolean replace) {
         return candidates.stream()
-                .filter(c -> terms.reachable.test(c.nodeId))
-                .filter(c -> useful(c, here, replace) || (!replace && terms.named.contains(c.nodeId)))
-                .min(Comparator.comparing((Candidate c) -> terms.tooOld.test(c.nodeId))
-                        .thenComparing(c -> !c.owner)
-                        .thenComparing(c -> !c.member)
-                        .thenComparing(terms::rank)
+                .filter(c -> constraints.reachable.test(c.nodeId))
+                .filter(c ->
+                        isUseful(c, localPosition, replace) || (!replace && constraints.suggested.contains(c.nodeId)))
+                .min(Comparator.comparing((Candidate c) -> constraints.tooOld.test(c.nodeId))
+                        .thenComparing(c -> !c.leader)
+                        .thenComparing(c -> !c.voter)
+                        .thenComparing(constraints::rank)
                         .thenComparing(Candidate::seq, Comparator.reverseOrder())
                         .thenComparing(Candidate::nodeId))
-                .map(c -> new Upstream(c.nodeId, terms.named.contains(c.nodeId) ? null : c.head(here), c.member));
+                .map(c -> new Upstream(
+                        c.nodeId, constraints.suggested.contains(c.nodeId) ? null : c.head(localPosition), c.voter));
     }
 
     /**
      * The leader is always useful. A read replica must be known to be ahead, or at the same position for a replacement.
      * A replacement never comes from another node that is known to be behind.
      */
-    private static boolean useful(Candidate candidate, Position here, boolean replace) {
-        if (candidate.owner) {
+    private static boolean isUseful(Candidate candidate, Position localPosition, boolean replace) {
+        if (candidate.leader) {
             return true;
         }
-        if (candidate.member) {
-            return candidate.seq < 0 || !replace || !candidate.behind(here);
+        if (candidate.voter) {
+            return candidate.seq < 0 || !replace || !candidate.behind(localPosition);
         }
-        return candidate.seq >= 0 && candidate.live && (candidate.ahead(here) || (replace && !candidate.behind(here)));
+        return candidate.seq >= 0
+                && candidate.live
+                && (candidate.ahead(localPosition) || (replace && !candidate.behind(localPosition)));
     }
 }

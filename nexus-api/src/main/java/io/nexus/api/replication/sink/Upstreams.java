@@ -31,10 +31,11 @@ final class Upstreams {
     }
 
     /** Applies {@link UpstreamPolicy#choose} to the peers that are not known to be down. */
-    Optional<Upstream> choose(int stream, UpstreamPolicy.Terms terms, Position here, boolean replace) {
-        UpstreamPolicy.Terms alive =
-                new UpstreamPolicy.Terms(up().and(terms.reachable()), terms.tooOld(), terms.named());
-        return UpstreamPolicy.choose(candidates(stream), alive, here, replace);
+    Optional<Upstream> choose(
+            int stream, UpstreamPolicy.Constraints constraints, Position localPosition, boolean replace) {
+        UpstreamPolicy.Constraints alive = new UpstreamPolicy.Constraints(
+                notDown().and(constraints.reachable()), constraints.tooOld(), constraints.suggested());
+        return UpstreamPolicy.choose(candidates(stream), alive, localPosition, replace);
     }
 
     /**
@@ -42,24 +43,23 @@ final class Upstreams {
      *
      * @param tooOld true for a node that no longer has the needed change sets, and so is no better
      */
-    boolean betterThan(int stream, String upstream, Predicate<String> allowed, Predicate<String> tooOld) {
-        List<String> members = members(stream);
-        Predicate<String> better = up().and(allowed).and(tooOld.negate());
-        return !members.contains(upstream)
-                && members.stream().anyMatch(m -> !m.equals(peers.selfId()) && better.test(m));
+    boolean hasBetterUpstream(int stream, String upstream, Predicate<String> allowed, Predicate<String> tooOld) {
+        List<String> voters = voters(stream);
+        Predicate<String> better = notDown().and(allowed).and(tooOld.negate());
+        return !voters.contains(upstream) && voters.stream().anyMatch(m -> !m.equals(peers.selfId()) && better.test(m));
     }
 
     /** Returns the highest seq of this incarnation that a peer which is not down has reported, or -1. */
-    long bestKnown(int stream, int incarnation) {
+    long highestKnownSeq(int stream, int incarnation) {
         return progress.of(stream).stream()
-                .filter(p -> p.incarnation() == incarnation && up().test(p.nodeId()))
+                .filter(p -> p.incarnation() == incarnation && notDown().test(p.nodeId()))
                 .mapToLong(PeerProgress.Progress::seq)
                 .max()
                 .orElse(-1);
     }
 
     /** Returns the seq of this incarnation that the node has reported, or -1. */
-    long known(int stream, int incarnation, String nodeId) {
+    long reportedSeq(int stream, int incarnation, String nodeId) {
         return progress.of(stream).stream()
                 .filter(p -> p.incarnation() == incarnation && p.nodeId().equals(nodeId))
                 .mapToLong(PeerProgress.Progress::seq)
@@ -68,38 +68,38 @@ final class Upstreams {
     }
 
     /** Returns the peers that are not known to be down: first the leader, then the voting replicas, then the rest. */
-    List<String> sources(int stream) {
-        @Nullable String owner = groups.leader(stream);
-        List<String> members = members(stream);
+    List<String> snapshotSources(int stream) {
+        @Nullable String leader = groups.leader(stream);
+        List<String> voters = voters(stream);
         return candidates(stream).stream()
                 .map(UpstreamPolicy.Candidate::nodeId)
-                .filter(up())
-                .sorted(Comparator.comparing((String n) -> !n.equals(owner)).thenComparing(n -> !members.contains(n)))
+                .filter(notDown())
+                .sorted(Comparator.comparing((String n) -> !n.equals(leader)).thenComparing(n -> !voters.contains(n)))
                 .toList();
     }
 
-    private Predicate<String> up() {
+    private Predicate<String> notDown() {
         return node -> cluster.liveness(node).state() != ClusterView.State.DOWN;
     }
 
-    private List<String> members(int stream) {
-        List<List<String>> seats = cluster.plan().seats();
-        return stream < seats.size() ? seats.get(stream) : List.of();
+    private List<String> voters(int stream) {
+        List<List<String>> assignments = cluster.plan().seats();
+        return stream < assignments.size() ? assignments.get(stream) : List.of();
     }
 
     private List<UpstreamPolicy.Candidate> candidates(int stream) {
-        @Nullable String owner = groups.leader(stream);
-        List<String> members = members(stream);
-        List<PeerProgress.Progress> heard = progress.of(stream);
+        @Nullable String leader = groups.leader(stream);
+        List<String> voters = voters(stream);
+        List<PeerProgress.Progress> reports = progress.of(stream);
         List<UpstreamPolicy.Candidate> candidates = new ArrayList<>();
         for (NodeEntry node : peers.others()) {
             String id = node.nodeId();
-            PeerProgress.Progress of = heard.stream()
+            PeerProgress.Progress report = reports.stream()
                     .filter(p -> p.nodeId().equals(id))
                     .findFirst()
                     .orElse(new PeerProgress.Progress(id, 0, -1, false));
             candidates.add(new UpstreamPolicy.Candidate(
-                    id, id.equals(owner), members.contains(id), of.live(), of.incarnation(), of.seq()));
+                    id, id.equals(leader), voters.contains(id), report.live(), report.incarnation(), report.seq()));
         }
         return candidates;
     }

@@ -12,41 +12,41 @@ import java.util.Map;
  * followers, in rotating order, so that the read replicas of a stream form a tree. Serving thread only.
  */
 final class FanoutLimiter {
-    private final int max;
+    private final int maxFollowers;
     /** The number of calls by stream and node. A node that reconnects may briefly have two. */
     private final Map<Integer, Map<String, Integer>> followers = new HashMap<>();
 
-    private final Map<Integer, Integer> turns = new HashMap<>();
+    private final Map<Integer, Integer> rotations = new HashMap<>();
 
-    /** Creates a limiter for {@code max} nodes per stream, which must be at least 1. */
-    FanoutLimiter(int max) {
-        this.max = max;
+    /** Creates a limiter for {@code maxFollowers} nodes per stream, which must be at least 1. */
+    FanoutLimiter(int maxFollowers) {
+        this.maxFollowers = maxFollowers;
     }
 
     /** Registers a follower. Returns false if the stream is at its limit. */
     boolean admit(int stream, String node) {
-        Map<String, Integer> here = followers.computeIfAbsent(stream, s -> new LinkedHashMap<>());
-        if (here.size() >= max && !here.containsKey(node)) {
+        Map<String, Integer> current = followers.computeIfAbsent(stream, s -> new LinkedHashMap<>());
+        if (current.size() >= maxFollowers && !current.containsKey(node)) {
             return false;
         }
-        here.merge(node, 1, Integer::sum);
+        current.merge(node, 1, Integer::sum);
         return true;
     }
 
     void leave(int stream, String node) {
-        Map<String, Integer> here = followers.getOrDefault(stream, Map.of());
-        if (here.containsKey(node)) {
-            here.computeIfPresent(node, (id, calls) -> calls > 1 ? calls - 1 : null);
+        Map<String, Integer> current = followers.getOrDefault(stream, Map.of());
+        if (current.containsKey(node)) {
+            current.computeIfPresent(node, (id, calls) -> calls > 1 ? calls - 1 : null);
         }
     }
 
     /** Returns the followers to redirect a node to. Each call starts the list with the next follower. */
-    List<String> instead(int stream) {
-        List<String> here =
+    List<String> alternatives(int stream) {
+        List<String> current =
                 new ArrayList<>(followers.getOrDefault(stream, Map.of()).keySet());
-        if (!here.isEmpty()) {
-            Collections.rotate(here, -turns.merge(stream, 1, Integer::sum) % here.size());
+        if (!current.isEmpty()) {
+            Collections.rotate(current, -rotations.merge(stream, 1, Integer::sum) % current.size());
         }
-        return here;
+        return current;
     }
 }

@@ -35,22 +35,22 @@ import org.slf4j.LoggerFactory;
  */
 public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeedEndpoint.class);
-    private static final int SESSIONS_MAX = 64;
+    private static final int MAX_TAIL_CALLS = 64;
     private static final int BULK_THREADS = 3;
     private static final long KEEP_ALIVE_TICK_MILLIS = 500;
-    private static final long CLOSE_SECONDS = 5;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
     /**
      * How long the change sets after a snapshot are retained once it has been sent. The receiver needs this time to
      * write and verify the rows before it subscribes.
      */
-    private static final long KEPT_SECONDS = 60;
+    private static final long RETENTION_SECONDS = 60;
 
     private static final String STOPPING = "The node is stopping.";
 
     private final FeedHub hub;
     private final FanoutLimiter fanout;
     private final Supplier<String> clusterId;
-    private final Set<TailSender> sessions = ConcurrentHashMap.newKeySet();
+    private final Set<TailSender> tailSenders = ConcurrentHashMap.newKeySet();
     private @Nullable ScheduledExecutorService serving;
     private @Nullable ExecutorService bulk;
     private volatile boolean closed;
@@ -59,12 +59,12 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
      * Creates the endpoint without starting it.
      *
      * @param clusterId requests with another cluster id are rejected
-     * @param fanOut the number of nodes that may follow one stream here, at least 1. Further nodes are redirected to
+     * @param maxFollowers the number of nodes that may follow one stream here, at least 1. Further nodes are redirected to
      *     these.
      */
-    public FeedEndpoint(FeedHub hub, Supplier<String> clusterId, int fanOut) {
+    public FeedEndpoint(FeedHub hub, Supplier<String> clusterId, int maxFollowers) {
         this.hub = hub;
-        this.fanout = new FanoutLimiter(fanOut);
+        this.fanout = new FanoutLimiter(maxFollowers);
         this.clusterId = clusterId;
     }
 
@@ -73,7 +73,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         ScheduledThreadPoolExecutor tails = Threads.named("feed-serve").scheduler();
         tails.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         ScheduledFuture<?> unused = tails.scheduleWithFixedDelay(
-                () -> sessions.forEach(this::keepAlive),
+                () -> tailSenders.forEach(this::keepAlive),
                 KEEP_ALIVE_TICK_MILLIS,
                 KEEP_ALIVE_TICK_MILLIS,
                 TimeUnit.MILLISECONDS);
@@ -90,31 +90,31 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         if (tails == null || senders == null || tails.isShutdown()) {
             return;
         }
-        tails.execute(() -> sessions.forEach(session -> session.fail(status(Status.UNAVAILABLE, STOPPING))));
+        tails.execute(() -> tailSenders.forEach(tailSender -> tailSender.fail(status(Status.UNAVAILABLE, STOPPING))));
         tails.shutdown();
         senders.shutdownNow(); // Senders hold snapshots of a store that is about to be closed.
-        Threads.awaitTermination(tails, CLOSE_SECONDS, "feed-serve");
-        Threads.awaitTermination(senders, CLOSE_SECONDS, "feed-bulk");
+        Threads.awaitTermination(tails, CLOSE_TIMEOUT_SECONDS, "feed-serve");
+        Threads.awaitTermination(senders, CLOSE_TIMEOUT_SECONDS, "feed-bulk");
     }
 
     @Override
     public StreamObserver<TailRequest> tail(StreamObserver<TailBatch> responses) {
         ServerCallStreamObserver<TailBatch> out = (ServerCallStreamObserver<TailBatch>) responses;
-        ScheduledExecutorService executor = started(serving);
+        ScheduledExecutorService executor = requireStarted(serving);
         out.disableAutoRequest();
-        TailSender session = new TailSender(hub, fanout, out, executor);
-        out.setOnReadyHandler(session::wake);
-        out.setOnCancelHandler(() -> end(session, executor));
-        if (closed || sessions.size() >= SESSIONS_MAX) {
+        TailSender tailSender = new TailSender(hub, fanout, out, executor);
+        out.setOnReadyHandler(tailSender::wake);
+        out.setOnCancelHandler(() -> end(tailSender, executor));
+        if (closed || tailSenders.size() >= MAX_TAIL_CALLS) {
             out.onError(
                     closed
                             ? status(Status.UNAVAILABLE, STOPPING)
                             : status(Status.RESOURCE_EXHAUSTED, "This node has too many feed followers."));
-            return new Refused();
+            return new IgnoredRequests();
         }
-        sessions.add(session);
+        tailSenders.add(tailSender);
         out.request(1);
-        return new Requests(session, out, executor);
+        return new TailRequests(tailSender, out, executor);
     }
 
     @Override
@@ -125,7 +125,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
             return;
         }
         try {
-            sendCopy(request.getStream(), new CatchUpSender(hub, request, new FlowControlledStream<>(out)));
+            startBulkTransfer(request.getStream(), new SnapshotSender(hub, request, new FlowControlledStream<>(out)));
         } catch (RejectedExecutionException e) {
             out.onError(status(
                     Status.RESOURCE_EXHAUSTED,
@@ -135,29 +135,29 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
 
     @Override
     public StreamObserver<RepairRequest> repair(StreamObserver<RepairReply> responses) {
-        return new FirstQuestion((ServerCallStreamObserver<RepairReply>) responses);
+        return new RepairRequests((ServerCallStreamObserver<RepairReply>) responses);
     }
 
     /** Handles the requests of a Repair call. The first names the stream, and the rest go to the sender. */
-    private final class FirstQuestion implements StreamObserver<RepairRequest> {
+    private final class RepairRequests implements StreamObserver<RepairRequest> {
         private final ServerCallStreamObserver<RepairReply> out;
         private @Nullable RepairSender sender;
 
-        private FirstQuestion(ServerCallStreamObserver<RepairReply> out) {
+        private RepairRequests(ServerCallStreamObserver<RepairReply> out) {
             this.out = out;
             out.setOnCancelHandler(this::end);
         }
 
         @Override
-        public void onNext(RepairRequest question) {
+        public void onNext(RepairRequest request) {
             if (sender != null) {
-                sender.onNext(question);
-            } else if (!clusterId.get().equals(question.getClusterId())) {
+                sender.onNext(request);
+            } else if (!clusterId.get().equals(request.getClusterId())) {
                 out.onError(otherCluster());
             } else {
-                RepairSender starting = new RepairSender(question.getStream(), hub, out);
+                RepairSender starting = new RepairSender(request.getStream(), hub, out);
                 try {
-                    sendCopy(question.getStream(), starting);
+                    startBulkTransfer(request.getStream(), starting);
                     sender = starting;
                 } catch (RejectedExecutionException e) {
                     out.onError(status(
@@ -168,7 +168,7 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         }
 
         @Override
-        public void onError(Throwable broken) {
+        public void onError(Throwable cause) {
             end();
         }
 
@@ -185,25 +185,25 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
     }
 
     /** Runs the sender on a bulk thread, and retains the change sets that its receiver will need afterwards. */
-    private void sendCopy(int stream, Runnable sender) {
-        ScheduledExecutorService executor = started(serving);
-        started(bulk).execute(() -> {
-            Runnable letGo = hub.keepWhatFollows(stream);
+    private void startBulkTransfer(int stream, Runnable sender) {
+        ScheduledExecutorService executor = requireStarted(serving);
+        requireStarted(bulk).execute(() -> {
+            Runnable releaseRetention = hub.retainChangeSets(stream);
             try {
                 sender.run();
             } finally {
-                onServing(executor, KEPT_SECONDS, letGo);
+                onServing(executor, RETENTION_SECONDS, releaseRetention);
             }
         });
     }
 
-    private void keepAlive(TailSender session) {
+    private void keepAlive(TailSender tailSender) {
         try {
-            session.keepAlive();
+            tailSender.keepAlive();
         } catch (RuntimeException e) {
             LOG.atWarn().setCause(e).log("Dropped a feed follower after an unexpected failure");
-            sessions.remove(session);
-            session.close();
+            tailSenders.remove(tailSender);
+            tailSender.close();
         }
     }
 
@@ -220,12 +220,12 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
         }
     }
 
-    private void end(TailSender session, ScheduledExecutorService executor) {
-        sessions.remove(session);
-        onServing(executor, session::close);
+    private void end(TailSender tailSender, ScheduledExecutorService executor) {
+        tailSenders.remove(tailSender);
+        onServing(executor, tailSender::close);
     }
 
-    private static <T> T started(@Nullable T executor) {
+    private static <T> T requireStarted(@Nullable T executor) {
         if (executor == null) {
             throw status(Status.UNAVAILABLE, "The node is starting.");
         }
@@ -237,14 +237,14 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
     }
 
     /** Passes the requests of a Tail call to the serving thread, one at a time. */
-    private final class Requests implements StreamObserver<TailRequest> {
-        private final TailSender session;
+    private final class TailRequests implements StreamObserver<TailRequest> {
+        private final TailSender tailSender;
         private final ServerCallStreamObserver<TailBatch> out;
         private final ScheduledExecutorService executor;
 
-        private Requests(
-                TailSender session, ServerCallStreamObserver<TailBatch> out, ScheduledExecutorService executor) {
-            this.session = session;
+        private TailRequests(
+                TailSender tailSender, ServerCallStreamObserver<TailBatch> out, ScheduledExecutorService executor) {
+            this.tailSender = tailSender;
             this.out = out;
             this.executor = executor;
         }
@@ -256,35 +256,35 @@ public final class FeedEndpoint extends FeedServiceGrpc.FeedServiceImplBase impl
                 return;
             }
             onServing(executor, () -> {
-                session.handle(request);
+                tailSender.handle(request);
                 out.request(1);
             });
         }
 
-        private void fail(StatusRuntimeException why) {
-            sessions.remove(session);
-            onServing(executor, () -> session.fail(why));
+        private void fail(StatusRuntimeException error) {
+            tailSenders.remove(tailSender);
+            onServing(executor, () -> tailSender.fail(error));
         }
 
         @Override
-        public void onError(Throwable broken) {
-            end(session, executor);
+        public void onError(Throwable cause) {
+            end(tailSender, executor);
         }
 
         @Override
         public void onCompleted() {
-            sessions.remove(session);
-            onServing(executor, session::complete);
+            tailSenders.remove(tailSender);
+            onServing(executor, tailSender::complete);
         }
     }
 
     /** Ignores the requests of a rejected call. */
-    private static final class Refused implements StreamObserver<TailRequest> {
+    private static final class IgnoredRequests implements StreamObserver<TailRequest> {
         @Override
         public void onNext(TailRequest request) {}
 
         @Override
-        public void onError(Throwable broken) {}
+        public void onError(Throwable cause) {}
 
         @Override
         public void onCompleted() {}

@@ -41,8 +41,8 @@ public final class FeedHub implements FeedListener {
 
     private final NodeStore store;
     private final FeedMetrics metrics;
-    private final List<FeedPublisher> outlets = new ArrayList<>();
-    private volatile CorruptionListener wrongCopies = segment -> {};
+    private final List<FeedPublisher> publishers = new ArrayList<>();
+    private volatile CorruptionListener corruptionListener = segment -> {};
 
     /**
      * Creates the hub.
@@ -54,7 +54,7 @@ public final class FeedHub implements FeedListener {
         this.metrics = metrics;
         SpareBytes spare = new SpareBytes(SPARE_BYTES);
         for (int i = 0; i < ClusterPlan.streamsMax(streams - 1); i++) {
-            outlets.add(new FeedPublisher(Math.min(FeedRing.DEFAULT_BYTES, WINDOW_BYTES / streams), spare));
+            publishers.add(new FeedPublisher(Math.min(FeedRing.DEFAULT_BYTES, WINDOW_BYTES / streams), spare));
         }
     }
 
@@ -64,24 +64,24 @@ public final class FeedHub implements FeedListener {
     }
 
     /** Sets the listener for corrupt replicas. */
-    public void onWrong(CorruptionListener listener) {
-        wrongCopies = listener;
+    public void setCorruptionListener(CorruptionListener listener) {
+        corruptionListener = listener;
     }
 
     /** Logs and reports a replica whose recomputed digest or counts do not match its position. */
-    public void foundWrong(Recount found) {
+    public void reportCorruption(Recount recount) {
         LOG.atError()
-                .addKeyValue("stream", found.position().stream())
-                .addKeyValue("position", found.position())
-                .addKeyValue("digest", found.digest().hex())
-                .addKeyValue("live", found.live())
+                .addKeyValue("stream", recount.position().stream())
+                .addKeyValue("position", recount.position())
+                .addKeyValue("digest", recount.digest().hex())
+                .addKeyValue("live", recount.live())
                 .log("The rows of this replica do not match its position");
-        foundWrong(found.position().stream());
+        reportCorruption(recount.position().stream());
     }
 
     /** Reports a corrupt replica to the listener, which stops serving it and starts the repair. */
-    public void foundWrong(int segment) {
-        wrongCopies.foundWrong(segment);
+    public void reportCorruption(int segment) {
+        corruptionListener.onCorruption(segment);
     }
 
     /**
@@ -89,95 +89,95 @@ public final class FeedHub implements FeedListener {
      * remembers.
      */
     public @Nullable Digest digestAt(int stream, int incarnation, long seq) {
-        Digest now = FeedPublisher.digestOf(store.segment(stream).position(), incarnation, seq);
-        return now != null ? now : outlets.get(stream).digestAt(incarnation, seq);
+        Digest current = FeedPublisher.digestOf(store.segment(stream).position(), incarnation, seq);
+        return current != null ? current : publishers.get(stream).digestAt(incarnation, seq);
     }
 
     @Override
     public void onStep(Step step) {
-        Branches table = BranchesRow.in(step);
-        if (table != null) {
-            outlets.get(step.stream()).ring.forked(table);
+        Branches forkTable = BranchesRow.in(step);
+        if (forkTable != null) {
+            publishers.get(step.stream()).ring.forked(forkTable);
         }
-        outlets.get(step.stream()).append(step, System.nanoTime());
+        publishers.get(step.stream()).append(step, System.nanoTime());
     }
 
     @Override
     public void onInstalled(int segment) {
         Position position = store.segment(segment).position();
         if (position != null) {
-            outlets.get(segment).ring.forked(BranchesRow.of(store.segment(segment)));
-            outlets.get(segment).reset(Cursor.at(position));
+            publishers.get(segment).ring.forked(BranchesRow.of(store.segment(segment)));
+            publishers.get(segment).reset(Cursor.at(position));
         }
     }
 
     @Override
     public void onSuspect(int segment) {
-        outlets.get(segment).distrust();
+        publishers.get(segment).markSuspect();
     }
 
     /** Returns false for a replica that is known to be corrupt, until its rows are replaced. */
     public boolean trusts(int segment) {
-        return !outlets.get(segment).suspect();
+        return !publishers.get(segment).suspect();
     }
 
     @Override
     public void onUpstream(int segment, List<String> via) {
-        outlets.get(segment).via = List.copyOf(via);
+        publishers.get(segment).via = List.copyOf(via);
     }
 
     /** Returns the nodes through which this node receives the stream. The list is empty for a voting replica. */
     public List<String> via(int stream) {
-        return outlets.get(stream).via;
+        return publishers.get(stream).via;
     }
 
     /** Returns the change sets after the cursor. The verdict is NOT_HERE for an unknown stream or a suspect replica. */
     public FeedRing.Window read(Cursor after, int bytesLimit) {
-        if (!has(after.stream())) {
+        if (!isKnownStream(after.stream())) {
             return new FeedRing.Window(Verdict.NOT_HERE, List.of(), after);
         }
-        FeedPublisher outlet = outlets.get(after.stream());
-        if (outlet.suspect()) {
+        FeedPublisher publisher = publishers.get(after.stream());
+        if (publisher.suspect()) {
             return new FeedRing.Window(Verdict.NOT_HERE, List.of(), after);
         }
-        if (outlet.ring.head() == null) {
-            Position here = store.segment(after.stream()).position();
-            if (here != null) {
-                outlet.ring.forked(BranchesRow.of(store.segment(after.stream())));
-                outlet.ring.open(Cursor.at(here));
+        if (publisher.ring.head() == null) {
+            Position localPosition = store.segment(after.stream()).position();
+            if (localPosition != null) {
+                publisher.ring.forked(BranchesRow.of(store.segment(after.stream())));
+                publisher.ring.open(Cursor.at(localPosition));
             }
         }
-        return outlet.ring.read(after, bytesLimit);
+        return publisher.ring.read(after, bytesLimit);
     }
 
     /** Returns a snapshot that the caller must close, or null if the replica is missing or suspect. */
     SegmentStore.@Nullable StoreSnapshot snapshot(int stream) {
-        if (!has(stream) || outlets.get(stream).suspect()) {
+        if (!isKnownStream(stream) || publishers.get(stream).suspect()) {
             return null;
         }
         return store.segment(stream).snapshot();
     }
 
     /** Retains the change sets after the current position until the returned action is run. */
-    public Runnable keepWhatFollows(int stream) {
-        Position here = has(stream) ? store.segment(stream).position() : null;
-        if (here == null) {
+    public Runnable retainChangeSets(int stream) {
+        Position localPosition = isKnownStream(stream) ? store.segment(stream).position() : null;
+        if (localPosition == null) {
             return () -> {};
         }
-        FeedRing ring = outlets.get(stream).ring;
-        ring.keepAfter(here.seq());
-        return () -> ring.letGo(here.seq());
+        FeedRing ring = publishers.get(stream).ring;
+        ring.keepAfter(localPosition.seq());
+        return () -> ring.letGo(localPosition.seq());
     }
 
-    void addWake(int stream, Runnable wake) {
-        if (has(stream)) {
-            outlets.get(stream).addWake(wake);
+    void addWakeCallback(int stream, Runnable callback) {
+        if (isKnownStream(stream)) {
+            publishers.get(stream).addWakeCallback(callback);
         }
     }
 
-    void removeWake(int stream, Runnable wake) {
-        if (has(stream)) {
-            outlets.get(stream).removeWake(wake);
+    void removeWakeCallback(int stream, Runnable callback) {
+        if (isKnownStream(stream)) {
+            publishers.get(stream).removeWakeCallback(callback);
         }
     }
 
@@ -188,18 +188,21 @@ public final class FeedHub implements FeedListener {
 
     /** Records the replication latency of a change set that a follower has just applied. */
     void acknowledged(int stream, long seq, long nowNanos) {
-        if (has(stream) && seq >= 0) {
-            outlets.get(stream).committedNanos(seq).ifPresent(committed -> metrics.acknowledged(nowNanos - committed));
+        if (isKnownStream(stream) && seq >= 0) {
+            publishers
+                    .get(stream)
+                    .committedNanos(seq)
+                    .ifPresent(committed -> metrics.acknowledged(nowNanos - committed));
         }
     }
 
-    private boolean has(int stream) {
-        return stream >= 0 && stream < outlets.size();
+    private boolean isKnownStream(int stream) {
+        return stream >= 0 && stream < publishers.size();
     }
 
     private long allocations() {
         long live = 0;
-        for (int stream = 0; stream < outlets.size(); stream++) {
+        for (int stream = 0; stream < publishers.size(); stream++) {
             Position position = store.segment(stream).position();
             live += position == null ? 0 : position.live();
         }

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class FeedPublisher {
     /** The number of change sets whose commit time and position are kept. */
-    private static final int TIMES = 1024;
+    private static final int HISTORY_SIZE = 1024;
 
     final FeedRing ring;
-    private final Set<Runnable> wakes = new CopyOnWriteArraySet<>();
-    private final long[] committedSeq = new long[TIMES];
-    private final long[] committedNanos = new long[TIMES];
-    private final Position[] committed = new Position[TIMES];
+    private final Set<Runnable> wakeCallbacks = new CopyOnWriteArraySet<>();
+    private final long[] committedSeq = new long[HISTORY_SIZE];
+    private final long[] committedNanos = new long[HISTORY_SIZE];
+    private final Position[] committedPositions = new Position[HISTORY_SIZE];
     private volatile boolean suspect;
     volatile List<String> via = List.of();
 
@@ -35,10 +35,10 @@ final class FeedPublisher {
 
     void append(Step step, long nowNanos) {
         synchronized (committedSeq) {
-            int slot = (int) (step.seq() % TIMES);
+            int slot = (int) (step.seq() % HISTORY_SIZE);
             committedSeq[slot] = step.seq();
             committedNanos[slot] = nowNanos;
-            committed[slot] = step.after();
+            committedPositions[slot] = step.after();
         }
         ring.append(step);
         wakeAll();
@@ -47,13 +47,13 @@ final class FeedPublisher {
     void reset(Cursor head) {
         suspect = false;
         synchronized (committedSeq) {
-            Arrays.fill(committed, null); // These positions describe the replaced rows.
+            Arrays.fill(committedPositions, null); // These positions describe the replaced rows.
         }
         ring.reset(head);
         wakeAll();
     }
 
-    void distrust() {
+    void markSuspect() {
         suspect = true;
     }
 
@@ -64,7 +64,7 @@ final class FeedPublisher {
     /** Returns the time at which the change set was committed on this node, if it is among the recent ones. */
     OptionalLong committedNanos(long seq) {
         synchronized (committedSeq) {
-            int slot = (int) (seq % TIMES);
+            int slot = (int) (seq % HISTORY_SIZE);
             return committedSeq[slot] == seq ? OptionalLong.of(committedNanos[slot]) : OptionalLong.empty();
         }
     }
@@ -73,8 +73,8 @@ final class FeedPublisher {
     @Nullable
     Digest digestAt(int incarnation, long seq) {
         synchronized (committedSeq) {
-            int slot = (int) (seq % TIMES);
-            return committedSeq[slot] == seq ? digestOf(committed[slot], incarnation, seq) : null;
+            int slot = (int) (seq % HISTORY_SIZE);
+            return committedSeq[slot] == seq ? digestOf(committedPositions[slot], incarnation, seq) : null;
         }
     }
 
@@ -87,15 +87,15 @@ final class FeedPublisher {
     }
 
     /** Registers a callback for new change sets. It runs on the writer's thread and must not block. */
-    void addWake(Runnable wake) {
-        wakes.add(wake);
+    void addWakeCallback(Runnable callback) {
+        wakeCallbacks.add(callback);
     }
 
-    void removeWake(Runnable wake) {
-        wakes.remove(wake);
+    void removeWakeCallback(Runnable callback) {
+        wakeCallbacks.remove(callback);
     }
 
     private void wakeAll() {
-        wakes.forEach(Runnable::run);
+        wakeCallbacks.forEach(Runnable::run);
     }
 }

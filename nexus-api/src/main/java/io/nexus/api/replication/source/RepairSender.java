@@ -25,19 +25,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The source side of a repair. It replies from one snapshot, which it verifies completely first so that corruption
- * cannot spread. Requests arrive on gRPC's threads. A bulk thread replies, and waits up to {@value #QUESTION_SECONDS} s
+ * cannot spread. Requests arrive on gRPC's threads. A bulk thread replies, and waits up to {@value #REQUEST_TIMEOUT_SECONDS} s
  * for each request.
  */
 final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(RepairSender.class);
-    private static final long QUESTION_SECONDS = 150; // The peer may read all its rows between two requests.
+    private static final long REQUEST_TIMEOUT_SECONDS = 150; // The peer may read all its rows between two requests.
     private static final RepairRequest END = RepairRequest.getDefaultInstance();
 
     private final int stream;
     private final FeedHub hub;
     private final ServerCallStreamObserver<RepairReply> out;
     /** The peer sends one request at a time. */
-    private final BlockingQueue<RepairRequest> questions = new ArrayBlockingQueue<>(2);
+    private final BlockingQueue<RepairRequest> requests = new ArrayBlockingQueue<>(2);
 
     /** Creates the sender for the stream that the first request named. */
     RepairSender(int stream, FeedHub hub, ServerCallStreamObserver<RepairReply> out) {
@@ -47,21 +47,21 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
     }
 
     @Override
-    public void onNext(RepairRequest question) {
-        if (!questions.offer(question)) {
+    public void onNext(RepairRequest request) {
+        if (!requests.offer(request)) {
             onCompleted();
         }
     }
 
     @Override
-    public void onError(Throwable broken) {
+    public void onError(Throwable cause) {
         onCompleted();
     }
 
     @Override
     public void onCompleted() {
-        questions.clear();
-        boolean unused = questions.offer(END);
+        requests.clear();
+        boolean unused = requests.offer(END);
     }
 
     @Override
@@ -74,7 +74,7 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
             out.onCompleted();
         } catch (StatusRuntimeException e) {
             fail(e);
-        } catch (InterruptedException | ReadRateLimiter.Interrupted e) {
+        } catch (InterruptedException | ReadRateLimiter.ScanInterruptedException e) {
             Thread.currentThread().interrupt(); // Only the closing endpoint interrupts.
             fail(status(Status.UNAVAILABLE, "The node is stopping."));
         } catch (RuntimeException e) {
@@ -84,26 +84,27 @@ final class RepairSender implements Runnable, StreamObserver<RepairRequest> {
     }
 
     private void serve(StoreSnapshot snapshot) throws InterruptedException {
-        IntConsumer pace = new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND);
-        Recount own = snapshot.recount(pace);
-        if (!own.intact()) {
-            hub.foundWrong(own);
+        IntConsumer rateLimiter = new ReadRateLimiter(SnapshotRows.BYTES_PER_SECOND);
+        Recount recount = snapshot.recount(rateLimiter);
+        if (!recount.intact()) {
+            hub.reportCorruption(recount);
             throw status(Status.DATA_LOSS, "This node's replica of segment " + stream + " is corrupt too.");
         }
-        RepairSource source = new RepairSource(new SnapshotRows(snapshot, pace));
-        out.onNext(RepairMapper.offer(own.position(), new RangePrint(KeyRange.ALL, own.rows(), own.digest())));
+        RepairSource source = new RepairSource(new SnapshotRows(snapshot, rateLimiter));
+        out.onNext(
+                RepairMapper.offer(recount.position(), new RangePrint(KeyRange.ALL, recount.rows(), recount.digest())));
         while (!out.isCancelled()) {
-            RepairRequest question = questions.poll(QUESTION_SECONDS, TimeUnit.SECONDS);
-            if (question == null || question == END) {
+            RepairRequest request = requests.poll(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            if (request == null || request == END) {
                 return;
             }
-            out.onNext(RepairMapper.answer(source, question));
+            out.onNext(RepairMapper.reply(source, request));
         }
     }
 
-    private void fail(StatusRuntimeException why) {
+    private void fail(StatusRuntimeException error) {
         if (!out.isCancelled()) {
-            out.onError(why);
+            out.onError(error);
         }
     }
 }

@@ -22,17 +22,17 @@ import java.util.concurrent.TimeUnit;
  * batches of about 64 KiB at most.
  *
  * <p>A cursor that is ahead of the local replica is refused only after a second, because the follower may come from a
- * node that received the latest change sets slightly earlier. All methods except {@link #wake} run on the serving
+ * node that received the latest change sets slightly earlier. All methods except {@link #wakeCallback} run on the serving
  * thread.
  */
 final class TailSender extends LiveStreamSender<TailBatch> {
     private static final int BATCH_BYTES = 64 << 10;
-    private static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long BEHIND_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final FeedHub hub;
     private final FanoutLimiter fanout;
     private final Map<Integer, Subscription> subscriptions = new TreeMap<>();
-    private final Runnable wake = this::wake;
+    private final Runnable wakeCallback = this::wake;
     private String follower = "";
 
     TailSender(
@@ -46,9 +46,9 @@ final class TailSender extends LiveStreamSender<TailBatch> {
     }
 
     private static final class Subscription {
-        private final long sinceNanos = System.nanoTime();
+        private final long subscribedNanos = System.nanoTime();
         private Cursor cursor;
-        private boolean answered;
+        private boolean confirmed;
 
         private Subscription(Cursor cursor) {
             this.cursor = cursor;
@@ -61,7 +61,7 @@ final class TailSender extends LiveStreamSender<TailBatch> {
         }
         follower = request.getFrom();
         for (int stream : request.getUnsubscribeList()) {
-            drop(stream);
+            unsubscribe(stream);
         }
         for (StreamPosition from : request.getSubscribeList()) {
             subscribe(FeedMapper.cursor(from));
@@ -74,18 +74,18 @@ final class TailSender extends LiveStreamSender<TailBatch> {
     }
 
     private void subscribe(Cursor from) {
-        boolean known = subscriptions.containsKey(from.stream());
-        if (!known && !fanout.admit(from.stream(), follower)) {
+        boolean subscribed = subscriptions.containsKey(from.stream());
+        if (!subscribed && !fanout.admit(from.stream(), follower)) {
             hub.redirected();
             emit(TailBatch.newBuilder()
                     .setStream(from.stream())
                     .setVerdict(TailBatch.Verdict.FULL)
-                    .addAllInstead(fanout.instead(from.stream()))
+                    .addAllInstead(fanout.alternatives(from.stream()))
                     .build());
             return;
         }
         if (subscriptions.put(from.stream(), new Subscription(from)) == null) {
-            hub.addWake(from.stream(), wake);
+            hub.addWakeCallback(from.stream(), wakeCallback);
         }
     }
 
@@ -104,23 +104,23 @@ final class TailSender extends LiveStreamSender<TailBatch> {
     private boolean send(Subscription subscription) {
         FeedRing.Window window = hub.read(subscription.cursor, BATCH_BYTES);
         int stream = subscription.cursor.stream();
-        boolean early = System.nanoTime() - subscription.sinceNanos < BEHIND_NANOS;
-        if (window.verdict() == Verdict.BEHIND && early) {
+        boolean withinGrace = System.nanoTime() - subscription.subscribedNanos < BEHIND_GRACE_NANOS;
+        if (window.verdict() == Verdict.BEHIND && withinGrace) {
             return false;
         }
         if (window.verdict() != Verdict.STEPS) {
-            drop(stream);
+            unsubscribe(stream);
             emit(TailBatch.newBuilder()
                     .setStream(stream)
                     .setVerdict(FeedMapper.verdict(window.verdict()))
                     .build());
             return false;
         }
-        if (window.steps().isEmpty() && subscription.answered) {
+        if (window.steps().isEmpty() && subscription.confirmed) {
             return false;
         }
         subscription.cursor = window.next();
-        subscription.answered = true;
+        subscription.confirmed = true;
         emit(batch(stream, window.steps()));
         return true;
     }
@@ -132,7 +132,7 @@ final class TailSender extends LiveStreamSender<TailBatch> {
         flush(); // Also refuses cursors that have been ahead of the replica for too long.
         if (isKeepAliveDue() && !subscriptions.isEmpty()) {
             Subscription any = subscriptions.values().iterator().next();
-            if (any.answered) {
+            if (any.confirmed) {
                 emit(batch(any.cursor.stream(), List.of()));
             }
         }
@@ -141,14 +141,14 @@ final class TailSender extends LiveStreamSender<TailBatch> {
     @Override
     protected void onClose() {
         for (int stream : List.copyOf(subscriptions.keySet())) {
-            drop(stream);
+            unsubscribe(stream);
         }
     }
 
-    private void drop(int stream) {
+    private void unsubscribe(int stream) {
         if (subscriptions.remove(stream) != null) {
             fanout.leave(stream, follower);
-            hub.removeWake(stream, wake);
+            hub.removeWakeCallback(stream, wakeCallback);
         }
     }
 

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * dependent stages need an executor.
  */
 public final class PositionWaiters implements FeedListener {
-    private static final int WAITING_MAX = 4_096;
+    private static final int MAX_WAITERS = 4_096;
 
     private final NodeStore store;
     /** The position of each replica at its last notification, or at startup. */
-    private final Map<Integer, Position> heard = new ConcurrentHashMap<>();
+    private final Map<Integer, Position> notifiedPositions = new ConcurrentHashMap<>();
 
     private final WaiterRegistry<Integer, Token, Coverage> waiters =
-            new WaiterRegistry<>(WAITING_MAX, Coverage.NOT_YET);
+            new WaiterRegistry<>(MAX_WAITERS, Coverage.NOT_YET);
 
     /**
      * Reads the initial positions. Nothing may be writing to the store yet.
@@ -40,7 +40,7 @@ public final class PositionWaiters implements FeedListener {
     public PositionWaiters(NodeStore store, int segmentsMax) {
         this.store = store;
         for (int segment = 0; segment <= segmentsMax; segment++) {
-            hear(segment);
+            recordPosition(segment);
         }
     }
 
@@ -48,48 +48,49 @@ public final class PositionWaiters implements FeedListener {
      * Returns a future that completes once the replica covers the token, or turns out to be on a branch without it. The
      * result is NOT_YET after the timeout, or if too many callers are waiting.
      */
-    public CompletableFuture<Coverage> await(Token token, long nanos) {
-        Coverage now = reached(token);
-        if (now != Coverage.NOT_YET || nanos <= 0) {
-            return CompletableFuture.completedFuture(now);
+    public CompletableFuture<Coverage> await(Token token, long timeoutNanos) {
+        Coverage current = currentCoverage(token);
+        if (current != Coverage.NOT_YET || timeoutNanos <= 0) {
+            return CompletableFuture.completedFuture(current);
         }
-        CompletableFuture<Coverage> reached = waiters.register(token.stream(), token, nanos);
+        CompletableFuture<Coverage> reached = waiters.register(token.stream(), token, timeoutNanos);
         if (!reached.isDone()) {
-            release(token.stream()); // The change set may have arrived before the registration.
+            completeWaiters(token.stream()); // The change set may have arrived before the registration.
         }
         return reached;
     }
 
-    private Coverage reached(Token token) {
-        SegmentStore copy = store.segment(token.stream());
-        Coverage stored = coverage(copy, copy.position(), token);
-        Position last = heard.get(token.stream());
-        boolean isTold = stored == Coverage.SATISFIED && token.seq() > 0; // An empty replica causes no notification.
-        return isTold ? coverage(copy, last, token) : stored;
+    private Coverage currentCoverage(Token token) {
+        SegmentStore replica = store.segment(token.stream());
+        Coverage stored = coverage(replica, replica.position(), token);
+        Position last = notifiedPositions.get(token.stream());
+        boolean needsNotification =
+                stored == Coverage.SATISFIED && token.seq() > 0; // An empty replica causes no notification.
+        return needsNotification ? coverage(replica, last, token) : stored;
     }
 
     @Override
     public void onStep(Step step) {
-        heard.put(step.stream(), step.after());
-        release(step.stream());
+        notifiedPositions.put(step.stream(), step.after());
+        completeWaiters(step.stream());
     }
 
     @Override
     public void onInstalled(int segment) {
-        hear(segment);
-        release(segment);
+        recordPosition(segment);
+        completeWaiters(segment);
     }
 
-    private void hear(int segment) {
+    private void recordPosition(int segment) {
         Position position = store.segment(segment).position();
         if (position != null) {
-            heard.put(segment, position);
+            notifiedPositions.put(segment, position);
         }
     }
 
-    private void release(int segment) {
+    private void completeWaiters(int segment) {
         waiters.complete(segment, token -> {
-            Coverage coverage = reached(token);
+            Coverage coverage = currentCoverage(token);
             return coverage == Coverage.NOT_YET ? null : coverage;
         });
     }
@@ -98,11 +99,11 @@ public final class PositionWaiters implements FeedListener {
      * Returns whether the position covers the token. The fork table is read only in the rare case of a token from an
      * older incarnation, and that read is served from memory.
      */
-    public static Coverage coverage(SegmentStore copy, @Nullable Position position, Token token) {
+    public static Coverage coverage(SegmentStore replica, @Nullable Position position, Token token) {
         if (position == null) {
             return Coverage.NOT_YET;
         }
         boolean forked = token.incarnation() < position.incarnation();
-        return (forked ? BranchesRow.of(copy) : Branches.NONE).covers(token, position);
+        return (forked ? BranchesRow.of(replica) : Branches.NONE).covers(token, position);
     }
 }

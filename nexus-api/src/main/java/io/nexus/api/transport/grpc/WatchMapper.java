@@ -70,7 +70,7 @@ final class WatchMapper {
 
     private static Change change(WatchChange change) {
         Change.Builder out = Change.newBuilder();
-        Watched now = change.now();
+        Watched now = change.after();
         Watched before = change.before();
         if (before != null) {
             out.setPrevious(keyValue(before));
@@ -92,25 +92,25 @@ final class WatchMapper {
 
     private static KeyValue keyValue(Watched value) {
         KeyValue.Builder out = KeyValue.newBuilder().setKey(value.key()).setInstance(value.instance());
-        if (value instanceof Watched.Held held) {
-            out.setAllocation(ProtoMapper.allocation(held.holding()));
+        if (value instanceof Watched.Allocated held) {
+            out.setAllocation(ProtoMapper.allocation(held.view()));
             held.conflicts()
                     .forEach(conflict -> out.addConflictsBuilder()
                             .setHolder(party(conflict.holder()))
                             .setReporter(party(conflict.reporter())));
-        } else if (value instanceof Watched.Configured configured) {
+        } else if (value instanceof Watched.PoolConfig configured) {
             out.setPool(Pool.newBuilder()
                     .setSpec(PoolMapper.spec(configured.pool().spec()))
                     .setInstance(configured.pool().instance())
                     .setSegment(configured.pool().segment()));
-        } else if (value instanceof Watched.Level level) {
+        } else if (value instanceof Watched.PoolThreshold level) {
             out.setThreshold(Threshold.newBuilder()
                     .setCrossed(level.crossed())
                     .setAllocated(level.allocated())
                     .setSize(level.size()));
-        } else if (value instanceof Watched.Grouped grouped) {
+        } else if (value instanceof Watched.PoolGroup grouped) {
             out.setGroup(CatalogueMapper.group(grouped.group()));
-        } else if (value instanceof Watched.Plain plain) {
+        } else if (value instanceof Watched.Json plain) {
             out.setJson(plain.json().toString());
         }
         return out.build();

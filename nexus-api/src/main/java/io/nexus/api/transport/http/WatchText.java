@@ -60,7 +60,7 @@ final class WatchText {
             if (i == changes.size() - 1) {
                 id(out, token);
             }
-            Watched now = change.now();
+            Watched now = change.after();
             Watched before = change.before();
             ObjectNode json = keyed(change.key(), change.instance());
             if (now != null) {
@@ -69,7 +69,7 @@ final class WatchText {
             if (before != null) {
                 json.set("previous", value(before));
             }
-            event(out, now instanceof Watched.Level ? "threshold" : now != null ? "put" : "delete", json);
+            event(out, now instanceof Watched.PoolThreshold ? "threshold" : now != null ? "put" : "delete", json);
         }
     }
 
@@ -85,26 +85,26 @@ final class WatchText {
     }
 
     private static JsonNode value(Watched value) {
-        if (value instanceof Watched.Held held) {
-            ObjectNode json = ApiV1Json.allocation(held.holding());
+        if (value instanceof Watched.Allocated held) {
+            ObjectNode json = ApiV1Json.allocation(held.view());
             for (AddressConflict conflict : held.conflicts()) {
                 ObjectNode both = json.withArrayProperty("conflicts").addObject();
                 party(both.putObject("holder"), conflict.holder());
                 party(both.putObject("reporter"), conflict.reporter());
             }
             return json;
-        } else if (value instanceof Watched.Configured configured) {
+        } else if (value instanceof Watched.PoolConfig configured) {
             return ApiV1Json.pool(configured.pool());
-        } else if (value instanceof Watched.Level level) {
+        } else if (value instanceof Watched.PoolThreshold level) {
             return JsonNodeFactory.instance
                     .objectNode()
                     .put("crossed", level.crossed())
                     .put("allocated", level.allocated())
                     .put("size", level.size());
-        } else if (value instanceof Watched.Grouped grouped) {
+        } else if (value instanceof Watched.PoolGroup grouped) {
             return CatalogueJson.group(grouped.group());
         }
-        return ((Watched.Plain) value).json();
+        return ((Watched.Json) value).json();
     }
 
     private static void party(ObjectNode json, AddressConflict.Party party) {

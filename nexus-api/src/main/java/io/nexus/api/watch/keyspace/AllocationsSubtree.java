@@ -38,27 +38,27 @@ public final class AllocationsSubtree implements Subtree {
     private static final String BY_SPACE = "by-space";
     private static final Set<Integer> META = Set.of(META_SEGMENT);
     private static final long LAST_HASH = -1; // The hashes are unsigned.
-    private static final Comparator<PoolEntry> BY_PLACE = Comparator.comparing(
+    private static final Comparator<PoolEntry> BY_ADDRESS = Comparator.comparing(
                     (PoolEntry pool) -> pool.spec().addresses().first())
             .thenComparingInt(PoolEntry::instance);
 
     private final NodeStore store;
     private final PoolDirectory pools;
-    private final Values values;
+    private final ValueRenderer values;
     private final PoolRows rows;
-    private final Set<Integer> everySegment;
+    private final Set<Integer> allSegments;
 
     /**
      * Creates the subtree.
      *
      * @param segments the number of segments, excluding the meta group
      */
-    public AllocationsSubtree(NodeStore store, PoolDirectory pools, Values values, int segments) {
+    public AllocationsSubtree(NodeStore store, PoolDirectory pools, ValueRenderer values, int segments) {
         this.store = store;
         this.pools = pools;
         this.values = values;
         this.rows = new PoolRows(store);
-        this.everySegment = IntStream.rangeClosed(1, segments).boxed().collect(Collectors.toUnmodifiableSet());
+        this.allSegments = IntStream.rangeClosed(1, segments).boxed().collect(Collectors.toUnmodifiableSet());
     }
 
     @Override
@@ -78,17 +78,17 @@ public final class AllocationsSubtree implements Subtree {
         } else if (index.equals(BY_SPACE) && path.size() == 3) {
             return ofSpace(path.get(1), path.get(2));
         } else if (index.equals(BY_SUBSCRIBER) && path.size() == 2) {
-            List<AllocationView> held = ofSubscriber(path.get(1));
+            List<AllocationView> allocations = ofSubscriber(path.get(1));
             ArrayNode list = JsonNodeFactory.instance.arrayNode();
-            held.forEach(holding -> list.add(values.allocation(holding)));
-            return new Value(held.isEmpty() ? null : list, everySegment);
+            allocations.forEach(view -> list.add(values.allocation(view)));
+            return new Value(allocations.isEmpty() ? null : list, allSegments);
         } else if (index.equals(BY_SUBSCRIBER) && path.size() == 4) {
             return ofSubscriber(path.get(1)).stream()
-                    .filter(holding -> holding.allocation().poolId().equals(path.get(2))
-                            && address(holding).equals(path.get(3)))
+                    .filter(view -> view.allocation().poolId().equals(path.get(2))
+                            && address(view).equals(path.get(3)))
                     .findFirst()
-                    .map(holding -> value(holding, everySegment))
-                    .orElseGet(() -> new Value(null, everySegment));
+                    .map(view -> value(view, allSegments))
+                    .orElseGet(() -> new Value(null, allSegments));
         }
         return new Value(null, Set.of());
     }
@@ -96,7 +96,7 @@ public final class AllocationsSubtree implements Subtree {
     private Value ofPool(String poolId, String ip) {
         Prefix address = address(ip);
         PoolEntry pool = pools.byId(poolId);
-        return pool == null ? new Value(null, META) : at(pool, address);
+        return pool == null ? new Value(null, META) : allocationAt(pool, address);
     }
 
     /**
@@ -109,36 +109,36 @@ public final class AllocationsSubtree implements Subtree {
         if (newest == null) {
             return new Value(null, META);
         }
-        Value found = at(newest, address);
+        Value found = allocationAt(newest, address);
         Set<Integer> read = new TreeSet<>(found.segments());
-        for (int segment : everySegment) {
+        for (int segment : allSegments) {
             if (found.json() != null) {
                 return found;
             }
             PoolEntry other = read.contains(segment) ? null : pools.openIn(segment, space, address);
             if (other != null) {
-                found = at(other, address);
+                found = allocationAt(other, address);
                 read.add(segment);
             }
         }
         return found.json() != null ? found : new Value(null, read);
     }
 
-    private Value at(PoolEntry pool, Prefix address) {
+    private Value allocationAt(PoolEntry pool, Prefix address) {
         OptionalLong unit = AddressPlan.unitContaining(pool.spec(), address);
-        AllocationView held = unit.isEmpty() ? null : rows.get(pool, unit.getAsLong());
-        return value(held, Set.of(pool.segment()));
+        AllocationView allocation = unit.isEmpty() ? null : rows.get(pool, unit.getAsLong());
+        return value(allocation, Set.of(pool.segment()));
     }
 
-    private Value value(@Nullable AllocationView holding, Set<Integer> segments) {
-        return new Value(holding == null ? null : values.allocation(holding), segments);
+    private Value value(@Nullable AllocationView view, Set<Integer> segments) {
+        return new Value(view == null ? null : values.allocation(view), segments);
     }
 
-    private List<AllocationView> ofSubscriber(String given) {
-        String subscriber = Ids.subscriber(given);
+    private List<AllocationView> ofSubscriber(String subscriberId) {
+        String subscriber = Ids.subscriber(subscriberId);
         return ofHash(SubscriberHash.of(subscriber)).stream()
-                .filter(holding -> holding.allocation().owner().subscriber().equals(subscriber))
-                .sorted(Comparator.comparing(holding -> holding.allocation().prefix()))
+                .filter(view -> view.allocation().owner().subscriber().equals(subscriber))
+                .sorted(Comparator.comparing(view -> view.allocation().prefix()))
                 .toList();
     }
 
@@ -165,14 +165,14 @@ public final class AllocationsSubtree implements Subtree {
         int depth = path.size();
         return switch (path.get(0)) {
             case BY_POOL -> depth == 1 ? PoolsSubtree.ids(pools.all(), after, max) : pool(path, after, max);
-            case BY_IP -> depth == 1 ? space(PoolSpec.DEFAULT_SPACE, after, max) : none();
-            case BY_SPACE -> depth == 1 ? spaces() : depth == 2 ? space(path.get(1), after, max) : none();
+            case BY_IP -> depth == 1 ? space(PoolSpec.DEFAULT_SPACE, after, max) : emptyPage();
+            case BY_SPACE -> depth == 1 ? spaces() : depth == 2 ? space(path.get(1), after, max) : emptyPage();
             case BY_SUBSCRIBER -> depth == 1 ? subscribers(after, max) : subscriber(path);
-            default -> none();
+            default -> emptyPage();
         };
     }
 
-    private static Page none() {
+    private static Page emptyPage() {
         return new Page(List.of(), null, Set.of());
     }
 
@@ -196,7 +196,7 @@ public final class AllocationsSubtree implements Subtree {
     private Page space(String space, String after, int max) {
         List<PoolEntry> ofSpace = pools.all().stream()
                 .filter(pool -> pool.spec().space().equals(space))
-                .sorted(BY_PLACE)
+                .sorted(BY_ADDRESS)
                 .toList();
         return new SpacePager(rows, values).page(ofSpace, after, max);
     }
@@ -206,13 +206,13 @@ public final class AllocationsSubtree implements Subtree {
         List<Long> hashes = store.subscriberHashes(after.isEmpty() ? 0 : hash(after), max);
         List<Child> children = hashes.stream()
                 .flatMap(hash -> ofHash(hash).stream()
-                        .map(holding -> holding.allocation().owner().subscriber())
+                        .map(view -> view.allocation().owner().subscriber())
                         .distinct()
                         .sorted())
                 .map(Child::directory)
                 .toList();
         long last = hashes.size() < max ? LAST_HASH : hashes.get(max - 1);
-        return new Page(children, last == LAST_HASH ? null : HexFormat.of().toHexDigits(last + 1), everySegment);
+        return new Page(children, last == LAST_HASH ? null : HexFormat.of().toHexDigits(last + 1), allSegments);
     }
 
     private static long hash(String token) {
@@ -226,23 +226,23 @@ public final class AllocationsSubtree implements Subtree {
 
     /** Lists below one subscriber. A subscriber has few allocations, so the result is a single page. */
     private Page subscriber(List<String> path) {
-        List<AllocationView> held = ofSubscriber(path.get(1));
+        List<AllocationView> allocations = ofSubscriber(path.get(1));
         if (path.size() == 2) {
             Set<String> ids =
-                    held.stream().map(holding -> holding.allocation().poolId()).collect(Collectors.toSet());
-            return names(new TreeSet<>(ids), everySegment);
+                    allocations.stream().map(view -> view.allocation().poolId()).collect(Collectors.toSet());
+            return names(new TreeSet<>(ids), allSegments);
         }
         List<Child> children = path.size() > 3
                 ? List.of()
-                : held.stream()
-                        .filter(holding -> holding.allocation().poolId().equals(path.get(2)))
-                        .map(holding -> Child.leaf(address(holding), values.allocation(holding)))
+                : allocations.stream()
+                        .filter(view -> view.allocation().poolId().equals(path.get(2)))
+                        .map(view -> Child.leaf(address(view), values.allocation(view)))
                         .toList();
-        return new Page(children, null, everySegment);
+        return new Page(children, null, allSegments);
     }
 
-    private static String address(AllocationView holding) {
-        return holding.allocation().prefix().address();
+    private static String address(AllocationView view) {
+        return view.allocation().prefix().address();
     }
 
     private static Prefix address(String ip) {

@@ -35,11 +35,11 @@ final class BookmarkText {
         VersionVector seen = bookmark.seen();
         VersionVector all = bookmark.perhaps();
         Map<UUID, Origin> last = lastOfEachNode(all.seqs().keySet());
-        List<Origin> named = all.seqs().keySet().stream()
+        List<Origin> listed = all.seqs().keySet().stream()
                 .filter(origin -> origin.equals(last.get(origin.node())) || all.seq(origin) > seen.seq(origin))
                 .toList();
-        ByteWriter out = new ByteWriter(16 + 12 * named.size()).vint(named.size());
-        for (Origin origin : named) {
+        ByteWriter out = new ByteWriter(16 + 12 * listed.size()).vint(listed.size());
+        for (Origin origin : listed) {
             long seq = seen.seq(origin);
             out.u32(id(origin)).vint(seq).vint(all.seq(origin) - seq);
         }
@@ -50,41 +50,41 @@ final class BookmarkText {
     /**
      * Decodes a bookmark.
      *
-     * @param here the version vector of the replica that will resume from the bookmark
+     * @param localVector the version vector of the replica that will resume from the bookmark
      * @return empty if that replica has different older writes or does not know one of the writers
      * @throws MalformedBytes if the text is not a bookmark
      */
-    static Optional<Bookmark> decode(String text, VersionVector here) {
+    static Optional<Bookmark> decode(String text, VersionVector localVector) {
         ByteReader in = new ByteReader(bytes(text));
         Map<Long, Origin> known = new HashMap<>();
-        here.seqs().keySet().forEach(origin -> known.put(id(origin), origin));
+        localVector.seqs().keySet().forEach(origin -> known.put(id(origin), origin));
         SortedMap<Origin, Long> seen = new TreeMap<>();
-        SortedMap<Origin, Long> perhaps = new TreeMap<>();
-        List<Origin> named = new ArrayList<>();
+        SortedMap<Origin, Long> possiblySeen = new TreeMap<>();
+        List<Origin> listed = new ArrayList<>();
         boolean complete = true;
-        for (int left = in.count(ENTRY_BYTES); left > 0; left--) {
+        for (int remaining = in.count(ENTRY_BYTES); remaining > 0; remaining--) {
             Origin origin = known.get(in.u32());
             long seq = in.vint();
             long beyond = in.vint();
             if (origin == null) {
                 complete = false;
             } else {
-                named.add(origin);
+                listed.add(origin);
                 put(seen, origin, seq);
-                put(perhaps, origin, seq + beyond);
+                put(possiblySeen, origin, seq + beyond);
             }
         }
         long digest = in.u64();
         in.end();
-        Map<UUID, Origin> last = lastOfEachNode(named);
-        here.seqs().forEach((origin, seq) -> {
+        Map<UUID, Origin> last = lastOfEachNode(listed);
+        localVector.seqs().forEach((origin, seq) -> {
             Origin newest = last.get(origin.node());
-            if (newest != null && origin.compareTo(newest) < 0 && !named.contains(origin)) {
+            if (newest != null && origin.compareTo(newest) < 0 && !listed.contains(origin)) {
                 seen.put(origin, seq);
-                perhaps.put(origin, seq);
+                possiblySeen.put(origin, seq);
             }
         });
-        Bookmark bookmark = new Bookmark(new VersionVector(seen), new VersionVector(perhaps));
+        Bookmark bookmark = new Bookmark(new VersionVector(seen), new VersionVector(possiblySeen));
         return complete && digest(bookmark.seen()) == digest ? Optional.of(bookmark) : Optional.empty();
     }
 

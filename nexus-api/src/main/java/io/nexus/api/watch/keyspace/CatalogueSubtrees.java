@@ -41,12 +41,12 @@ public final class CatalogueSubtrees {
     }
 
     /** A key and its value. */
-    public record Shown(KeyPath key, JsonNode json) {}
+    public record KeyValue(KeyPath key, JsonNode json) {}
 
     /** Converts the row of an ISP to its key and value. */
-    public static Shown isp(byte[] value) {
+    public static KeyValue isp(byte[] value) {
         IspEntry isp = IspEntryCodec.decode(ByteBuffer.wrap(value));
-        return new Shown(KeyPath.of(ISPS, isp.spec().id()), CatalogueJson.isp(isp));
+        return new KeyValue(KeyPath.of(ISPS, isp.spec().id()), CatalogueJson.isp(isp));
     }
 
     /** Finds an entry by id, or returns null. */

@@ -26,34 +26,34 @@ public interface ChangeSource {
      *
      * @param max the maximum number of changes, at least 1. A batch that must stay together may exceed it.
      */
-    Reading read(String after, int max);
+    ReadResult read(String after, int max);
 
     /** Registers a callback that runs on the writer's thread once a change is readable. It must not block. */
-    void addWake(Runnable wake);
+    void addWakeCallback(Runnable callback);
 
-    void removeWake(Runnable wake);
+    void removeWakeCallback(Runnable callback);
 
     /** The result of a read. */
-    sealed interface Reading {}
+    sealed interface ReadResult {}
 
     /** The changes in order, or none if there is nothing new. {@code next} is the position after them. */
-    record Changes(List<KeyChange> changes, String next) implements Reading {
+    record Changes(List<KeyChange> changes, String next) implements ReadResult {
         public Changes {
             changes = List.copyOf(changes);
         }
     }
 
     /** This node has not reached the position yet, but may do so soon. */
-    record Behind() implements Reading {}
+    record Behind() implements ReadResult {}
 
     /** The individual changes are unavailable, but their net effect can be read. */
-    record Differs(Rest rest) implements Reading {}
+    record Differs(DifferenceReader reader) implements ReadResult {}
 
     /**
      * Reads the net effect of the missed changes. One thread at a time calls {@link #next}, which blocks on disk. Any
      * thread may close it.
      */
-    interface Rest extends AutoCloseable {
+    interface DifferenceReader extends AutoCloseable {
         /**
          * Returns the next page and the position after it. The page is empty at the end, and null if it cannot be read
          * now.
@@ -66,7 +66,7 @@ public interface ChangeSource {
     }
 
     /** The changes after the position are unavailable, so the reader must list the subtree again. */
-    record Lost(String why) implements Reading {}
+    record Lost(String reason) implements ReadResult {}
 
     /**
      * The change of one key.

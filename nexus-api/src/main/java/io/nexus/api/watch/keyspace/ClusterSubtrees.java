@@ -33,7 +33,7 @@ public final class ClusterSubtrees {
      * @param clock the local clock, which converts the age of the last contact into a time
      */
     public static Subtree peers(ClusterService cluster, InstantSource clock) {
-        return new Leaves("peers") {
+        return new InMemorySubtree("peers") {
             @Override
             SortedMap<String, JsonNode> leaves(String node) {
                 SortedMap<String, JsonNode> leaves = new TreeMap<>();
@@ -46,9 +46,9 @@ public final class ClusterSubtrees {
 
             private void describe(NodeStatus status, SortedMap<String, JsonNode> leaves) {
                 leaves.put("addr", addresses(status));
-                long ago = status.liveness().lastSeenMillis();
-                if (ago >= 0) {
-                    Instant seen = clock.instant().minusMillis(ago);
+                long agoMillis = status.liveness().lastSeenMillis();
+                if (agoMillis >= 0) {
+                    Instant seen = clock.instant().minusMillis(agoMillis);
                     leaves.put("last_seen", JsonNodeFactory.instance.textNode(seen.toString()));
                 }
                 leaves.put("pools", poolsOf(cluster.hashring(), status.node().nodeId()));
@@ -66,7 +66,7 @@ public final class ClusterSubtrees {
 
     /** Returns the subtree of the current hash ring, with the segment leaders known to this node. */
     public static Subtree hashring(ClusterService cluster) {
-        return new Leaves("hashring") {
+        return new InMemorySubtree("hashring") {
             @Override
             SortedMap<String, JsonNode> leaves(String directory) {
                 SortedMap<String, JsonNode> leaves = new TreeMap<>();
@@ -127,10 +127,10 @@ public final class ClusterSubtrees {
     }
 
     /** A subtree with a few in-memory leaves, either directly below its name or one directory deeper. */
-    private abstract static class Leaves implements Subtree {
+    private abstract static class InMemorySubtree implements Subtree {
         private final String name;
 
-        Leaves(String name) {
+        InMemorySubtree(String name) {
             this.name = name;
         }
 
@@ -159,8 +159,9 @@ public final class ClusterSubtrees {
             if (path.isEmpty() && directories != null) {
                 return new Page(directories.stream().map(Child::directory).toList(), null, META);
             }
-            boolean here = path.size() == (directories == null ? 0 : 1);
-            SortedMap<String, JsonNode> leaves = here ? leaves(path.isEmpty() ? "" : path.get(0)) : new TreeMap<>();
+            boolean isLeafDirectory = path.size() == (directories == null ? 0 : 1);
+            SortedMap<String, JsonNode> leaves =
+                    isLeafDirectory ? leaves(path.isEmpty() ? "" : path.get(0)) : new TreeMap<>();
             return new Page(
                     leaves.entrySet().stream()
                             .map(leaf -> Child.leaf(leaf.getKey(), leaf.getValue()))

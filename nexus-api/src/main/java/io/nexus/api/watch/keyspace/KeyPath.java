@@ -18,7 +18,7 @@ import java.util.Locale;
  */
 public record KeyPath(List<String> elements) {
     public static final String ROOT = "/nexus";
-    public static final int CHARACTERS_MAX = 2_048;
+    public static final int MAX_LENGTH = 2_048;
     private static final String ESCAPED = "/%?# ";
 
     public KeyPath {
@@ -40,18 +40,17 @@ public record KeyPath(List<String> elements) {
         if (path.isEmpty() || path.equals(ROOT)) {
             return KeyPath.of();
         }
-        if (text.length() > CHARACTERS_MAX) {
-            throw wrong(
-                    field,
-                    "The key has " + text.length() + " characters, but at most " + CHARACTERS_MAX + " are allowed.");
+        if (text.length() > MAX_LENGTH) {
+            throw invalidField(
+                    field, "The key has " + text.length() + " characters, but at most " + MAX_LENGTH + " are allowed.");
         }
         if (!path.startsWith(ROOT + "/")) {
-            throw wrong(field, "The key must begin with " + ROOT + "/.");
+            throw invalidField(field, "The key must begin with " + ROOT + "/.");
         }
         List<String> elements = new ArrayList<>();
         for (String element : path.substring(ROOT.length() + 1).split("/", -1)) {
             if (element.isEmpty()) {
-                throw wrong(field, "The key has an empty element.");
+                throw invalidField(field, "The key has an empty element.");
             }
             elements.add(decoded(field, element));
         }
@@ -98,7 +97,7 @@ public record KeyPath(List<String> elements) {
             int hi = i + 2 < in.length ? Character.digit(in[i + 1], 16) : -1;
             int lo = i + 2 < in.length ? Character.digit(in[i + 2], 16) : -1;
             if (hi < 0 || lo < 0) {
-                throw wrong(field, "The value has a % without two hexadecimal digits.");
+                throw invalidField(field, "The value has a % without two hexadecimal digits.");
             }
             out.put((byte) (hi << 4 | lo));
             i += 2;
@@ -106,11 +105,11 @@ public record KeyPath(List<String> elements) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(out.flip()).toString();
         } catch (CharacterCodingException e) {
-            throw wrong(field, "The value has escapes that are not UTF-8.");
+            throw invalidField(field, "The value has escapes that are not UTF-8.");
         }
     }
 
-    private static ProblemException wrong(String field, String what) {
-        return Problem.field(field, "%s", what).exception();
+    private static ProblemException invalidField(String field, String message) {
+        return Problem.field(field, "%s", message).exception();
     }
 }

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * non-blocking, because the reads run on an executor. Futures fail with {@link ProblemException}.
  */
 public final class Keyspace {
-    public static final int PAGE_DEFAULT = 100;
-    public static final int PAGE_MAX = 1_000;
-    private static final int TOKEN_MAX = 1_024;
+    public static final int DEFAULT_PAGE_SIZE = 100;
+    public static final int MAX_PAGE_SIZE = 1_000;
+    private static final int MAX_TOKEN_LENGTH = 1_024;
 
     private final Map<String, Subtree> subtrees = new TreeMap<>();
-    private final ReplicaFreshness ages;
+    private final ReplicaFreshness replicaFreshness;
     private final Executor executor;
 
     /**
@@ -34,13 +34,13 @@ public final class Keyspace {
      * @param subtrees the subtrees, whose names must differ
      * @param executor runs the blocking reads, and throws a {@link ProblemException} when it is overloaded
      */
-    public Keyspace(List<Subtree> subtrees, ReplicaFreshness ages, Executor executor) {
+    public Keyspace(List<Subtree> subtrees, ReplicaFreshness replicaFreshness, Executor executor) {
         for (Subtree subtree : subtrees) {
             if (this.subtrees.put(subtree.name(), subtree) != null) {
                 throw new IllegalArgumentException("Two subtrees have the name " + subtree.name() + ".");
             }
         }
-        this.ages = ages;
+        this.replicaFreshness = replicaFreshness;
         this.executor = executor;
     }
 
@@ -64,13 +64,17 @@ public final class Keyspace {
             String key, boolean directory, @Nullable JsonNode json) {}
 
     public CompletableFuture<Found> get(String key) {
-        return reading(() -> {
+        return readAsync(() -> {
             List<String> path = KeyPath.parse("key", key).elements();
             Subtree subtree = path.isEmpty() ? null : subtrees.get(path.get(0));
-            Read read = read(subtree);
+            Freshness freshness = captureFreshness(subtree);
             Subtree.Value value =
                     subtree == null ? new Subtree.Value(null, Set.of()) : subtree.get(path.subList(1, path.size()));
-            return new Found(new KeyPath(path).toString(), value.json(), read.of(value.segments()), ages.selfId());
+            return new Found(
+                    new KeyPath(path).toString(),
+                    value.json(),
+                    freshness.of(value.segments()),
+                    replicaFreshness.selfId());
         });
     }
 
@@ -78,45 +82,46 @@ public final class Keyspace {
      * Lists the direct children of a path.
      *
      * @param prefix the path, or "" for the root
-     * @param size the page size, or 0 for {@value #PAGE_DEFAULT}
+     * @param size the page size, or 0 for {@value #DEFAULT_PAGE_SIZE}
      * @param token the token from the previous page, or "" for the first page
      */
     public CompletableFuture<Listing> list(String prefix, int size, String token) {
-        return reading(() -> {
-            if (size < 0 || size > PAGE_MAX) {
-                throw Problem.field("page_size", "The page size %d is not between 1 and %d.", size, PAGE_MAX)
+        return readAsync(() -> {
+            if (size < 0 || size > MAX_PAGE_SIZE) {
+                throw Problem.field("page_size", "The page size %d is not between 1 and %d.", size, MAX_PAGE_SIZE)
                         .exception();
             }
-            if (token.length() > TOKEN_MAX) {
+            if (token.length() > MAX_TOKEN_LENGTH) {
                 throw Problem.field("page_token", "The value is not a page token.")
                         .exception();
             }
             List<String> path = KeyPath.parse("prefix", prefix).elements();
-            Read read = read(path.isEmpty() ? null : subtrees.get(path.get(0)));
-            Subtree.Page page = page(path, token, size == 0 ? PAGE_DEFAULT : size);
+            Freshness freshness = captureFreshness(path.isEmpty() ? null : subtrees.get(path.get(0)));
+            Subtree.Page page = page(path, token, size == 0 ? DEFAULT_PAGE_SIZE : size);
             List<Entry> entries = new ArrayList<>();
             for (Subtree.Child child : page.children()) {
-                List<String> below = new ArrayList<>(path);
-                below.add(child.name());
-                entries.add(new Entry(new KeyPath(below).toString(), child.directory(), child.json()));
+                List<String> childPath = new ArrayList<>(path);
+                childPath.add(child.name());
+                entries.add(new Entry(new KeyPath(childPath).toString(), child.directory(), child.json()));
             }
             String next = page.next();
-            return new Listing(entries, next == null ? "" : next, read.of(page.segments()), ages.selfId());
+            return new Listing(
+                    entries, next == null ? "" : next, freshness.of(page.segments()), replicaFreshness.selfId());
         });
     }
 
     /** Captures positions and staleness. Call it before reading, so that the data is at least this fresh. */
-    private Read read(@Nullable Subtree subtree) {
-        return new Read(ages.now(), subtree == null ? null : subtree.asOf());
+    private Freshness captureFreshness(@Nullable Subtree subtree) {
+        return new Freshness(replicaFreshness.now(), subtree == null ? null : subtree.asOf());
     }
 
     /** The freshness of each segment and, if the subtree is stored outside the segments, of the subtree. */
-    private record Read(
-            Map<Integer, ReadPosition> segments, @Nullable ReadPosition besides) {
-        List<ReadPosition> of(Set<Integer> picked) {
-            List<ReadPosition> rows = new ArrayList<>(ReplicaFreshness.pick(segments, picked));
-            if (besides != null) {
-                rows.add(besides);
+    private record Freshness(
+            Map<Integer, ReadPosition> segments, @Nullable ReadPosition subtree) {
+        List<ReadPosition> of(Set<Integer> segmentsRead) {
+            List<ReadPosition> rows = new ArrayList<>(ReplicaFreshness.pick(segments, segmentsRead));
+            if (subtree != null) {
+                rows.add(subtree);
             }
             return rows;
         }
@@ -135,7 +140,7 @@ public final class Keyspace {
         return subtree.list(path.subList(1, path.size()), token, size);
     }
 
-    private <T> CompletableFuture<T> reading(Supplier<T> read) {
+    private <T> CompletableFuture<T> readAsync(Supplier<T> read) {
         try {
             return CompletableFuture.supplyAsync(read, executor);
         } catch (ProblemException e) {

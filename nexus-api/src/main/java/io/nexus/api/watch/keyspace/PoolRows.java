@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the allocations of a pool from the local store. Blocks on disk. */
 final class PoolRows {
     /** The maximum number of rows examined for one page. */
-    private static final int ROWS_MAX = 16_384;
+    private static final int MAX_ROWS_PER_PAGE = 16_384;
 
     private final NodeStore store;
 
@@ -31,7 +31,7 @@ final class PoolRows {
         byte[] key = RowKeys.allocation(pool.instance(), unit);
         byte[] stored = rows.get(key);
         byte[] row = stored == null ? null : CutoffsRow.held(rows, key, stored);
-        return row == null ? null : holding(pool, unit, row);
+        return row == null ? null : view(pool, unit, row);
     }
 
     /**
@@ -39,36 +39,36 @@ final class PoolRows {
      *
      * @param next the unit to continue from, or null at the end of the pool
      */
-    record Found(List<AllocationView> holdings, @Nullable Long next) {}
+    record Page(List<AllocationView> allocations, @Nullable Long next) {}
 
     /**
      * Returns up to {@code max} allocations from a unit on. The page may be short although more follow, if many rows
      * belong to unallocated units.
      */
-    Found from(PoolEntry pool, long firstUnit, int max) {
+    Page page(PoolEntry pool, long firstUnit, int max) {
         List<AllocationView> found = new ArrayList<>();
         if (firstUnit > RowKeys.UNIT_MAX || max <= 0) {
-            return new Found(found, null);
+            return new Page(found, null);
         }
         AtomicReference<@Nullable Long> next = new AtomicReference<>();
-        AtomicInteger looked = new AtomicInteger();
+        AtomicInteger examined = new AtomicInteger();
         byte[] prefix = RowKeys.allocationsOf(pool.instance());
         byte[] from = RowKeys.allocation(pool.instance(), firstUnit);
         SegmentStore rows = store.segment(pool.segment());
-        SegmentPool there = new SegmentPool(rows, pool);
+        SegmentPool segmentPool = new SegmentPool(rows, pool);
         CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // Read before the rows it applies to.
         rows.scan(prefix, from, (key, value) -> {
             if (cutoffs.isHeld(value)) {
-                found.add(holding(there.entry(), RowKeys.unit(key), value));
+                found.add(view(segmentPool.entry(), RowKeys.unit(key), value));
             }
-            boolean enough = found.size() == max || looked.incrementAndGet() == ROWS_MAX;
+            boolean enough = found.size() == max || examined.incrementAndGet() == MAX_ROWS_PER_PAGE;
             next.set(enough ? RowKeys.unit(key) + 1 : null);
             return !enough;
         });
-        return new Found(found, next.get());
+        return new Page(found, next.get());
     }
 
-    private static AllocationView holding(PoolEntry pool, long unit, byte[] row) {
+    private static AllocationView view(PoolEntry pool, long unit, byte[] row) {
         return new AllocationView(AllocationRow.decode(row).toAllocation(pool, unit), pool);
     }
 }

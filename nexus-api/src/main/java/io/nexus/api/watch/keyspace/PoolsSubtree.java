@@ -25,7 +25,7 @@ import org.roaringbitmap.RoaringBitmap;
 /** The subtree {@code /nexus/pools/{pool}/}, with the keys {@code config}, {@code threshold} and {@code bitmap}. */
 public final class PoolsSubtree implements Subtree {
     /** A bitmap is built from the pool's rows. Reading this many takes about a second. */
-    static final int BITMAP_ROWS_MAX = 1 << 20;
+    static final int MAX_BITMAP_ROWS = 1 << 20;
 
     private static final String CONFIG = "config";
     private static final String BITMAP = "bitmap";
@@ -33,9 +33,9 @@ public final class PoolsSubtree implements Subtree {
 
     private final NodeStore store;
     private final PoolDirectory pools;
-    private final Values values;
+    private final ValueRenderer values;
 
-    public PoolsSubtree(NodeStore store, PoolDirectory pools, Values values) {
+    public PoolsSubtree(NodeStore store, PoolDirectory pools, ValueRenderer values) {
         this.store = store;
         this.pools = pools;
         this.values = values;
@@ -110,26 +110,26 @@ public final class PoolsSubtree implements Subtree {
 
     private @Nullable ObjectNode bitmap(PoolEntry pool) {
         PoolUse use = pools.use(pool.instance());
-        if (use != null && use.allocated() + use.resting() > BITMAP_ROWS_MAX) {
+        if (use != null && use.allocated() + use.resting() > MAX_BITMAP_ROWS) {
             throw Problem.field(
                             "key",
                             "The pool has %d allocated, held or quarantined units, but a bitmap is limited to %d. List"
                                     + " /nexus/allocations/by-pool instead.",
                             use.allocated() + use.resting(),
-                            BITMAP_ROWS_MAX)
+                            MAX_BITMAP_ROWS)
                     .exception();
         }
         RoaringBitmap bits = new RoaringBitmap();
-        AtomicInteger held = new AtomicInteger(); // Avoids recounting the bitmap for each row.
+        AtomicInteger allocatedCount = new AtomicInteger(); // Avoids recounting the bitmap for each row.
         byte[] prefix = RowKeys.allocationsOf(pool.instance());
         SegmentStore rows = store.segment(pool.segment());
         CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // Read before the rows it applies to.
         rows.scan(prefix, prefix, (key, value) -> {
             if (cutoffs.isHeld(value)) {
                 bits.add((int) RowKeys.unit(key));
-                held.incrementAndGet();
+                allocatedCount.incrementAndGet();
             }
-            return held.get() <= BITMAP_ROWS_MAX;
+            return allocatedCount.get() <= MAX_BITMAP_ROWS;
         });
         bits.runOptimize();
         ByteBuffer bytes = ByteBuffer.allocate(bits.serializedSizeInBytes());

@@ -36,16 +36,16 @@ final class RecordChanges implements RecordListener {
      * A longer bookmark is omitted, and the position is then valid only on this node. The limit allows about two dozen
      * nodes that have ever written.
      */
-    private static final int BOOKMARK_MAX = 300;
+    private static final int MAX_BOOKMARK_LENGTH = 300;
 
     private final Records records;
     private final String run;
     private final RecentChanges recent;
-    private final List<Runnable> wakes = new CopyOnWriteArrayList<>();
-    private volatile @Nullable Written written;
+    private final List<Runnable> wakeCallbacks = new CopyOnWriteArrayList<>();
+    private volatile @Nullable EncodedBookmark lastEncoded;
 
     /** Caches the most recently encoded bookmark, because most readers are at the same one. */
-    private record Written(Bookmark bookmark, String text) {}
+    private record EncodedBookmark(Bookmark bookmark, String text) {}
 
     /**
      * Starts listening. Must be called before the records change.
@@ -62,7 +62,7 @@ final class RecordChanges implements RecordListener {
     @Override
     public void changed(RecordBatch batch) {
         recent.add(batch);
-        wakes.forEach(Runnable::run);
+        wakeCallbacks.forEach(Runnable::run);
     }
 
     /**
@@ -77,18 +77,18 @@ final class RecordChanges implements RecordListener {
             }
 
             @Override
-            public Reading read(String after, int max) {
+            public ReadResult read(String after, int max) {
                 return RecordChanges.this.read(after, max, paths);
             }
 
             @Override
-            public void addWake(Runnable wake) {
-                wakes.add(wake);
+            public void addWakeCallback(Runnable callback) {
+                wakeCallbacks.add(callback);
             }
 
             @Override
-            public void removeWake(Runnable wake) {
-                wakes.remove(wake);
+            public void removeWakeCallback(Runnable callback) {
+                wakeCallbacks.remove(callback);
             }
         };
     }
@@ -98,16 +98,16 @@ final class RecordChanges implements RecordListener {
     }
 
     private String text(Bookmark bookmark) {
-        Written known = written;
-        if (known == null || !known.bookmark.equals(bookmark)) {
+        EncodedBookmark encoded = lastEncoded;
+        if (encoded == null || !encoded.bookmark.equals(bookmark)) {
             String text = BookmarkText.encode(bookmark);
-            known = new Written(bookmark, text.length() > BOOKMARK_MAX ? "" : text);
-            written = known;
+            encoded = new EncodedBookmark(bookmark, text.length() > MAX_BOOKMARK_LENGTH ? "" : text);
+            lastEncoded = encoded;
         }
-        return known.text;
+        return encoded.text;
     }
 
-    private ChangeSource.Reading read(String after, int max, Function<String, @Nullable List<String>> paths) {
+    private ChangeSource.ReadResult read(String after, int max, Function<String, @Nullable List<String>> paths) {
         Matcher position = POSITION.matcher(after);
         if (!position.matches()) {
             return new ChangeSource.Lost("The resume token has an invalid record position.");
@@ -116,20 +116,20 @@ final class RecordChanges implements RecordListener {
             long number = Long.parseLong(position.group(2));
             RecentChanges.Part part = recent.after(number, key -> paths.apply(key) != null, max);
             if (part != null) {
-                List<ChangeSource.KeyChange> shown = new ArrayList<>();
-                part.changes().forEach(change -> add(shown, paths, change.key(), change.after(), change.before()));
-                return new ChangeSource.Changes(shown, text(part.next()));
+                List<ChangeSource.KeyChange> changes = new ArrayList<>();
+                part.changes().forEach(change -> add(changes, paths, change.key(), change.after(), change.before()));
+                return new ChangeSource.Changes(changes, text(part.next()));
             }
         }
-        return fromElsewhere(position.group(3), paths);
+        return readFromBookmark(position.group(3), paths);
     }
 
-    private ChangeSource.Reading fromElsewhere(String text, Function<String, @Nullable List<String>> paths) {
+    private ChangeSource.ReadResult readFromBookmark(String text, Function<String, @Nullable List<String>> paths) {
         try {
             Optional<Bookmark> from = BookmarkText.decode(text, recent.state().vector());
             Reach reach = from.map(recent::reach).orElse(Reach.NOT_YET);
             if (reach == Reach.YES) {
-                return new ChangeSource.Differs(new Rest(from.get(), paths));
+                return new ChangeSource.Differs(new MissedChanges(from.get(), paths));
             }
             return reach == Reach.NOT_YET
                     ? new ChangeSource.Behind()
@@ -141,14 +141,14 @@ final class RecordChanges implements RecordListener {
     }
 
     private static void add(
-            List<ChangeSource.KeyChange> shown,
+            List<ChangeSource.KeyChange> changes,
             Function<String, @Nullable List<String>> paths,
             String key,
-            @Nullable Revision now,
+            @Nullable Revision after,
             @Nullable Revision before) {
         List<String> path = paths.apply(key);
         if (path != null) {
-            shown.add(new ChangeSource.KeyChange(path, json(now), json(before)));
+            changes.add(new ChangeSource.KeyChange(path, json(after), json(before)));
         }
     }
 
@@ -157,17 +157,18 @@ final class RecordChanges implements RecordListener {
     }
 
     /** Reads the changes missed by a watcher that resumes from another node or an earlier run. */
-    private final class Rest implements ChangeSource.Rest {
+    private final class MissedChanges implements ChangeSource.DifferenceReader {
         private static final int PAGE_BYTES = 64 << 10;
 
         private final Function<String, @Nullable List<String>> paths;
-        private final LazyResource<Difference> lent;
-        private @Nullable List<ChangeSource.KeyChange> ahead;
+        private final LazyResource<Difference> lazyDifference;
+        private @Nullable List<ChangeSource.KeyChange> nextPage;
 
-        Rest(Bookmark from, Function<String, @Nullable List<String>> paths) {
+        MissedChanges(Bookmark from, Function<String, @Nullable List<String>> paths) {
             this.paths = paths;
             // Between two writes, the store matches the last entry of the recent changes.
-            this.lent = new LazyResource<>(() -> records.betweenWrites(() -> difference(from)), Difference::close);
+            this.lazyDifference =
+                    new LazyResource<>(() -> records.betweenWrites(() -> difference(from)), Difference::close);
         }
 
         private Optional<Difference> difference(Bookmark from) {
@@ -178,32 +179,32 @@ final class RecordChanges implements RecordListener {
 
         @Override
         public ChangeSource.@Nullable Changes next() {
-            return lent.use(this::page);
+            return lazyDifference.use(this::page);
         }
 
         /** Reads one page ahead, so that the last page can carry the final position. */
         private ChangeSource.Changes page(Difference difference) {
-            List<ChangeSource.KeyChange> page = ahead == null ? read(difference) : ahead;
+            List<ChangeSource.KeyChange> page = nextPage == null ? read(difference) : nextPage;
             List<ChangeSource.KeyChange> following = page.isEmpty() ? page : read(difference);
-            ahead = following;
+            nextPage = following;
             String next = following.isEmpty() ? text(difference.end()) : NO_RUN + text(difference.during());
             return new ChangeSource.Changes(page, next);
         }
 
         /** Returns the next page with changes in the subtree, or an empty list at the end. */
         private List<ChangeSource.KeyChange> read(Difference difference) {
-            List<ChangeSource.KeyChange> shown = new ArrayList<>();
+            List<ChangeSource.KeyChange> changes = new ArrayList<>();
             List<Revision> page;
             do {
                 page = difference.next(PAGE_BYTES);
-                page.forEach(revision -> add(shown, paths, revision.key(), revision, null));
-            } while (shown.isEmpty() && !page.isEmpty());
-            return shown;
+                page.forEach(revision -> add(changes, paths, revision.key(), revision, null));
+            } while (changes.isEmpty() && !page.isEmpty());
+            return changes;
         }
 
         @Override
         public void close() {
-            lent.close();
+            lazyDifference.close();
         }
     }
 }

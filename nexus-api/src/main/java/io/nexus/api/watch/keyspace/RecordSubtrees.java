@@ -52,7 +52,7 @@ public final class RecordSubtrees {
         return Objects.requireNonNull(kind.id(revision.key()));
     }
 
-    private record Subscribers(Records records, RecordChanges all) implements Subtree {
+    private record Subscribers(Records records, RecordChanges recordChanges) implements Subtree {
         @Override
         public String name() {
             return "subscribers";
@@ -104,7 +104,7 @@ public final class RecordSubtrees {
 
         @Override
         public ChangeSource changes() {
-            return all.of(key -> {
+            return recordChanges.of(key -> {
                 String config = RecordKind.SUBSCRIBER.id(key);
                 String session = RecordKind.SESSION.id(key);
                 return config != null ? List.of(config, CONFIG) : session != null ? List.of(session, SESSION) : null;
@@ -112,7 +112,7 @@ public final class RecordSubtrees {
         }
     }
 
-    private record Devices(Records records, RecordChanges all) implements Subtree {
+    private record Devices(Records records, RecordChanges recordChanges) implements Subtree {
         @Override
         public String name() {
             return "devices";
@@ -145,7 +145,7 @@ public final class RecordSubtrees {
 
         @Override
         public ChangeSource changes() {
-            return all.of(key -> {
+            return recordChanges.of(key -> {
                 String id = RecordKind.DEVICE.id(key);
                 return id == null ? null : List.of(id);
             });

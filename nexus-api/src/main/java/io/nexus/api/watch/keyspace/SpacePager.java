@@ -16,24 +16,24 @@ import java.util.regex.Pattern;
 /** Pages through the allocations of non-overlapping pools in address order. */
 final class SpacePager {
     /** A page ends after this many pools, which bounds the work when many pools are empty. */
-    private static final int POOLS_MAX = 64;
+    private static final int MAX_POOLS_PER_PAGE = 64;
 
     private static final Pattern TOKEN = Pattern.compile("([0-9a-f.:]+(?:/[0-9]+|-[0-9a-f.:]+))_([0-9]{1,10})");
 
     private final PoolRows rows;
-    private final Values values;
+    private final ValueRenderer values;
 
-    SpacePager(PoolRows rows, Values values) {
+    SpacePager(PoolRows rows, ValueRenderer values) {
         this.rows = rows;
         this.values = values;
     }
 
     /** Returns the page after the token. The pools must be in address order. */
     Page page(List<PoolEntry> pools, String after, int max) {
-        Place from = after.isEmpty() ? null : place(after);
+        PagePosition from = after.isEmpty() ? null : parseToken(after);
         List<Child> children = new ArrayList<>();
         Set<Integer> segments = new TreeSet<>();
-        int looked = 0;
+        int poolsRead = 0;
         for (PoolEntry pool : pools) {
             AddressRange addresses = pool.spec().addresses();
             // Match by overlap: a pool that was resized since the last page keeps its unit numbers.
@@ -44,15 +44,15 @@ final class SpacePager {
                 continue;
             }
             long unit = order == 0 && from != null ? from.unit : 0;
-            if (looked == POOLS_MAX || children.size() == max) {
+            if (poolsRead == MAX_POOLS_PER_PAGE || children.size() == max) {
                 return new Page(children, token(pool, unit), segments);
             }
-            looked++;
+            poolsRead++;
             segments.add(pool.segment());
-            PoolRows.Found found = rows.from(pool, unit, max - children.size());
-            found.holdings()
-                    .forEach(holding -> children.add(
-                            Child.leaf(holding.allocation().prefix().address(), values.allocation(holding))));
+            PoolRows.Page found = rows.page(pool, unit, max - children.size());
+            found.allocations()
+                    .forEach(view ->
+                            children.add(Child.leaf(view.allocation().prefix().address(), values.allocation(view))));
             Long next = found.next();
             if (next != null) {
                 return new Page(children, token(pool, next), segments);
@@ -61,19 +61,19 @@ final class SpacePager {
         return new Page(children, null, segments);
     }
 
-    private record Place(AddressRange addresses, long unit) {}
+    private record PagePosition(AddressRange addresses, long unit) {}
 
     private static String token(PoolEntry pool, long unit) {
         return pool.spec().addressesText() + "_" + unit;
     }
 
-    private static Place place(String token) {
+    private static PagePosition parseToken(String token) {
         Matcher matcher = TOKEN.matcher(token);
         Parsed<AddressRange> addresses = matcher.matches() ? AddressRange.parse(matcher.group(1)) : Parsed.bad("");
         if (!addresses.isOk()) {
             throw Problem.field("page_token", "The value is not a page token of this list.")
                     .exception();
         }
-        return new Place(addresses.get(), Long.parseLong(matcher.group(2)));
+        return new PagePosition(addresses.get(), Long.parseLong(matcher.group(2)));
     }
 }

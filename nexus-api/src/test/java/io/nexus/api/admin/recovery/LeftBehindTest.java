@@ -52,7 +52,7 @@ class LeftBehindTest {
     private List<String> left(RecoveryFiles files, long forkSeq, int incarnation) throws IOException {
         Branches branches = Branches.NONE.with(new Branch(2, 5, forkSeq));
         try (StoreSnapshot rows = Objects.requireNonNull(store.segment(SEGMENT).snapshot())) {
-            new OrphanRecorder("n2", files).onLeaving(rows, branches);
+            new OrphanRecorder("n2", files).beforeBranchReplaced(rows, branches);
         }
         List<String> owners = new ArrayList<>();
         for (LatePages.Page page : LatePages.waiting(files)) {

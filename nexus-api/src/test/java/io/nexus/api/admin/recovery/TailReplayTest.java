@@ -351,7 +351,7 @@ class TailReplayTest implements TailReplay.Survivors, FeedListener {
     }
 
     @Override
-    public void onLeaving(StoreSnapshot leaving, Branches branches) {
+    public void beforeBranchReplaced(StoreSnapshot leaving, Branches branches) {
         left.add(leaving.position());
     }
 

@@ -37,7 +37,7 @@ class RecordCorrectionTest {
         bothAgree();
         Awaitility.await()
                 .atMost(Duration.ofSeconds(20))
-                .until(() -> b.records.otherCopies().complete());
+                .until(() -> b.records.redundancy().hasCoveringPeer());
     }
 
     @AfterEach
@@ -72,7 +72,7 @@ class RecordCorrectionTest {
     void rowThatChanged_isPutRightByTheOthers() {
         spoil("k7");
         assertThat(b.get("k7")).isEqualTo("wrong");
-        assertThat(scrub.read()).isTrue();
+        assertThat(scrub.scrub()).isTrue();
         assertThat(b.get("k7")).isEqualTo("right");
         assertThat(scrub.warnings()).isEmpty();
         bothAgree();
@@ -82,7 +82,7 @@ class RecordCorrectionTest {
     void writeOverARowThatChanged_leavesNoWrongDigest() {
         spoil("k7");
         b.put("k7", "later");
-        assertThat(scrub.read()).isTrue();
+        assertThat(scrub.scrub()).isTrue();
         assertThat(a.get("k7")).isEqualTo(b.get("k7")).isEqualTo("later");
         bothAgree();
     }
@@ -97,7 +97,7 @@ class RecordCorrectionTest {
                         new RecordBatch(List.of(new RecordBatch.Change(is, spoiled)), List.of(), a.records.state()),
                         true);
         spoil("k7");
-        assertThat(scrub.read()).isFalse();
+        assertThat(scrub.scrub()).isFalse();
         assertThat(scrub.warnings()).isNotEmpty();
         assertThat(b.get("k1")).isEqualTo("right");
     }

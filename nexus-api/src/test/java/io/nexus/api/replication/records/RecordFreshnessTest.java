@@ -32,41 +32,41 @@ class RecordFreshnessTest {
 
     @Test
     void age_isThatOfTheMemberWhoseWritesAreOldestHere() {
-        freshness.roster(Set.of("a", "b"), now);
-        freshness.answered("a", upTo(A, 5), true, ago(10_000));
-        freshness.settle(upTo(A, 5), true);
+        freshness.updateMembers(Set.of("a", "b"), now);
+        freshness.onProbeResponse("a", upTo(A, 5), true, ago(10_000));
+        freshness.update(upTo(A, 5), true);
         assertThat(freshness.stalenessMillis()).as("nothing is known of b").isEqualTo(-1);
-        freshness.answered("b", upTo(B, 1), true, ago(20_000));
-        freshness.settle(upTo(A, 5), true);
+        freshness.onProbeResponse("b", upTo(B, 1), true, ago(20_000));
+        freshness.update(upTo(A, 5), true);
         assertThat(freshness.stalenessMillis()).as("b's write is not here").isEqualTo(-1);
-        freshness.settle(upTo(A, 5).join(upTo(B, 1)), true);
+        freshness.update(upTo(A, 5).join(upTo(B, 1)), true);
         assertAge(20_000);
-        freshness.answered("b", upTo(B, 2), true, ago(1));
-        freshness.settle(upTo(A, 5).join(upTo(B, 1)), true);
+        freshness.onProbeResponse("b", upTo(B, 2), true, ago(1));
+        freshness.update(upTo(A, 5).join(upTo(B, 1)), true);
         assertAge(20_000);
-        freshness.settle(upTo(A, 5).join(upTo(B, 2)), true);
+        freshness.update(upTo(A, 5).join(upTo(B, 2)), true);
         assertAge(10_000);
-        freshness.roster(Set.of("b"), now);
-        freshness.settle(VersionVector.EMPTY, true);
+        freshness.updateMembers(Set.of("b"), now);
+        freshness.update(VersionVector.EMPTY, true);
         assertAge(0);
     }
 
     /** Who joined may have written since the roster was known to be without it, and not before. */
     @Test
     void memberThatIsNew_isAsOldAsTheRosterWithoutIt() {
-        freshness.roster(Set.of(), ago(30_000));
-        freshness.roster(Set.of("a"), ago(10_000));
-        freshness.settle(VersionVector.EMPTY, true);
+        freshness.updateMembers(Set.of(), ago(30_000));
+        freshness.updateMembers(Set.of("a"), ago(10_000));
+        freshness.update(VersionVector.EMPTY, true);
         assertAge(30_000);
-        freshness.answered("a", VersionVector.EMPTY, true, ago(1));
-        freshness.settle(VersionVector.EMPTY, true);
+        freshness.onProbeResponse("a", VersionVector.EMPTY, true, ago(1));
+        freshness.update(VersionVector.EMPTY, true);
         assertAge(10_000);
     }
 
     @Test
     void theOnlyNode_isNeverBehind() {
-        freshness.roster(Set.of(), ago(30_000));
-        freshness.settle(VersionVector.EMPTY, false);
+        freshness.updateMembers(Set.of(), ago(30_000));
+        freshness.update(VersionVector.EMPTY, false);
         assertThat(freshness.stalenessMillis()).isZero();
         assertThat(freshness.complete()).isTrue();
     }
@@ -74,50 +74,50 @@ class RecordFreshnessTest {
     /** A disk that was set back never has again what its node said before. */
     @Test
     void answerThatIsNeverReached_doesNotStandInTheWay() {
-        freshness.roster(Set.of("a"), now);
+        freshness.updateMembers(Set.of("a"), now);
         for (int i = 0; i < 20; i++) {
-            freshness.answered("a", upTo(A, 100), true, ago(10_000));
+            freshness.onProbeResponse("a", upTo(A, 100), true, ago(10_000));
         }
-        freshness.answered("a", upTo(A, 7), true, ago(1_000));
-        freshness.settle(upTo(A, 7), true);
+        freshness.onProbeResponse("a", upTo(A, 7), true, ago(1_000));
+        freshness.update(upTo(A, 7), true);
         assertAge(1_000);
     }
 
     @Test
     void copyThatBeganEmpty_isComplete_whenItHasWhatACompleteOneHas() {
-        freshness.roster(Set.of("a", "b"), now);
-        freshness.missed("a");
-        freshness.missed("b");
-        freshness.settle(VersionVector.EMPTY, false);
+        freshness.updateMembers(Set.of("a", "b"), now);
+        freshness.markUnavailable("a");
+        freshness.markUnavailable("b");
+        freshness.update(VersionVector.EMPTY, false);
         assertThat(freshness.complete()).isFalse();
         assertThatThrownBy(freshness::requireComplete).hasMessageContaining("not received all records");
-        freshness.answered("a", VersionVector.EMPTY, false, now);
-        freshness.settle(VersionVector.EMPTY, false);
+        freshness.onProbeResponse("a", VersionVector.EMPTY, false, now);
+        freshness.update(VersionVector.EMPTY, false);
         assertThat(freshness.complete()).as("a may be as empty as this one").isFalse();
-        freshness.answered("b", upTo(B, 3), true, now);
-        freshness.settle(upTo(B, 2), false);
+        freshness.onProbeResponse("b", upTo(B, 3), true, now);
+        freshness.update(upTo(B, 2), false);
         assertThat(freshness.complete()).isFalse();
-        freshness.settle(upTo(B, 3), false);
+        freshness.update(upTo(B, 3), false);
         assertThat(freshness.complete()).isTrue();
     }
 
     @Test
     void copiesThatAllBeganEmpty_areCompleteTogether() {
-        freshness.roster(Set.of("a", "b"), now);
-        freshness.answered("a", VersionVector.EMPTY, false, now);
-        freshness.answered("b", VersionVector.EMPTY, false, now);
-        freshness.settle(VersionVector.EMPTY, false);
+        freshness.updateMembers(Set.of("a", "b"), now);
+        freshness.onProbeResponse("a", VersionVector.EMPTY, false, now);
+        freshness.onProbeResponse("b", VersionVector.EMPTY, false, now);
+        freshness.update(VersionVector.EMPTY, false);
         assertThat(freshness.complete()).isTrue();
     }
 
     @Test
     void copyThatWasComplete_waitsOnlyForThoseThatAnswer() {
-        freshness.roster(Set.of("a", "b"), now);
-        freshness.missed("a");
-        freshness.settle(VersionVector.EMPTY, true);
+        freshness.updateMembers(Set.of("a", "b"), now);
+        freshness.markUnavailable("a");
+        freshness.update(VersionVector.EMPTY, true);
         assertThat(freshness.complete()).isFalse();
-        freshness.missed("b");
-        freshness.settle(VersionVector.EMPTY, true);
+        freshness.markUnavailable("b");
+        freshness.update(VersionVector.EMPTY, true);
         assertThat(freshness.complete()).isTrue();
         assertThat(freshness.stalenessMillis()).isEqualTo(-1);
     }

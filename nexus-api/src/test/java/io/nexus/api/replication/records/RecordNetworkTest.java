@@ -69,13 +69,13 @@ class RecordNetworkTest {
     @Test
     void otherCopies_areCompleteWhileSomebodyAnswersWhoHasAll() {
         a.put("k", "one");
-        eventually(() -> assertThat(a.records.otherCopies().complete()).isTrue());
+        eventually(() -> assertThat(a.records.redundancy().hasCoveringPeer()).isTrue());
         lab.cut(a, b);
         lab.cut(a, c);
         a.put("k", "two");
-        eventually(() -> assertThat(a.records.otherCopies().complete()).isFalse());
+        eventually(() -> assertThat(a.records.redundancy().hasCoveringPeer()).isFalse());
         lab.heal();
-        eventually(() -> assertThat(a.records.otherCopies().complete()).isTrue());
+        eventually(() -> assertThat(a.records.redundancy().hasCoveringPeer()).isTrue());
     }
 
     @Test
@@ -293,7 +293,7 @@ class RecordNetworkTest {
         lab.settings = new RecordSettings(Duration.ofHours(1), RecordLab.SETTINGS.clockOffsetMax());
         c = lab.start(3);
         eventually(() -> assertThat(c.records
-                        .betweenWrites(() -> c.records.lives().proven())
+                        .betweenWrites(() -> c.records.incarnation().isSafeToUse())
                         .join())
                 .isTrue());
         assertThat(c.put("k", "two").dot().origin()).isEqualTo(before.dot().origin());

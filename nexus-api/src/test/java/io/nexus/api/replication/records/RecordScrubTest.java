@@ -36,23 +36,23 @@ final class RecordScrubTest {
             }
             write(records, "subscriber/7", null);
             RecordScrubber scrub = scrub(records);
-            assertThat(scrub.read()).isTrue();
+            assertThat(scrub.scrub()).isTrue();
             assertThat(scrub.warnings()).isEmpty();
         }
         spoil("subscriber/8");
         try (Records records = open()) {
             RecordScrubber scrub = scrub(records);
-            assertThat(scrub.read()).isFalse();
+            assertThat(scrub.scrub()).isFalse();
             assertThat(scrub.warnings())
                     .singleElement()
                     .asString()
                     .contains("are corrupt", "Do not delete them", "backup");
             UUID other = UUID.fromString(RecordLab.id(2));
-            records.otherCopies().heard(new Statement(other, records.state()));
-            records.otherCopies().look(records.state().vector(), Set.of(other), 0);
+            records.redundancy().onPeerState(new Statement(other, records.state()));
+            records.redundancy().update(records.state().vector(), Set.of(other), 0);
             assertThat(scrub.warnings()).singleElement().asString().contains("delete the directory records");
             write(records, "subscriber/9", "later");
-            assertThat(scrub.read()).as("it does not heal by itself").isFalse();
+            assertThat(scrub.scrub()).as("it does not heal by itself").isFalse();
         }
         assertThat(failure.get()).isNull();
     }

@@ -36,7 +36,7 @@ class ScrubberTest {
         fill(owner);
         Awaitility.await("level").until(() -> follower.rows().equals(owner.rows()));
         ((InMemoryNodeStore) follower.store).damage(FeedLab.STREAM, FeedNode.key(9), "wrong".getBytes(UTF_8));
-        follower.hub.onWrong(follower.client::foundWrong);
+        follower.hub.setCorruptionListener(follower.client::onCorruption);
         try (Scrubber scrubber = scrubber(follower)) {
             scrubber.start();
             Awaitility.await("repaired").until(() -> follower.rows().equals(owner.rows()));
@@ -96,7 +96,7 @@ class ScrubberTest {
         FeedNode owner = lab.member("owner");
         FeedNode second = lab.member("second");
         List<Integer> wrong = new CopyOnWriteArrayList<>();
-        second.hub.onWrong(wrong::add);
+        second.hub.setCorruptionListener(wrong::add);
         owner.apply(1, "one");
         second.applyQuietly(1, "other");
         try (Scrubber scrubber = scrubber(second)) {
@@ -112,11 +112,11 @@ class ScrubberTest {
     }
 
     private boolean differences(FeedNode node) {
-        return comparison(node).difference(FeedLab.STREAM).isPresent();
+        return comparison(node).findDivergentPeer(FeedLab.STREAM).isPresent();
     }
 
     private boolean wrong(FeedNode node) {
-        return comparison(node).weAreWrong(FeedLab.STREAM);
+        return comparison(node).isOutvoted(FeedLab.STREAM);
     }
 
     private DigestComparison comparison(FeedNode node) {
@@ -127,14 +127,14 @@ class ScrubberTest {
         try (SegmentStore.StoreSnapshot snapshot = node.store.segment(segment).snapshot()) {
             Recount found = snapshot == null ? null : snapshot.recount(pace);
             if (found != null && !found.intact()) {
-                node.hub.foundWrong(found);
+                node.hub.reportCorruption(found);
             }
             return found;
         }
     }
 
     private Scrubber scrubber(FeedNode node) {
-        return new Scrubber(new Scrubber.Ports(
+        return new Scrubber(new Scrubber.Dependencies(
                 (segment, pace) -> recount(node, segment, pace),
                 node.hub,
                 lab.progress(node.id),

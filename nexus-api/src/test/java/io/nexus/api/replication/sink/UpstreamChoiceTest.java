@@ -59,8 +59,8 @@ class UpstreamChoiceTest {
     @Test
     void relay_namedByAFullNode_isFollowedThoughItIsLevel_theFirstNamedFirst() {
         Candidate second = new Candidate("second", false, false, true, 1, 99);
-        UpstreamPolicy.Terms named =
-                new UpstreamPolicy.Terms(peer -> !peer.equals("owner"), peer -> false, List.of("second", "level"));
+        UpstreamPolicy.Constraints named = new UpstreamPolicy.Constraints(
+                peer -> !peer.equals("owner"), peer -> false, List.of("second", "level"));
         assertThat(choose(named, false, OWNER, LEVEL, second)).isEqualTo("second");
         assertThat(choose(named, false, OWNER, LEVEL)).isEqualTo("level");
         assertThat(choose(named, false, OWNER, LEVEL, MEMBER)).isEqualTo("member");
@@ -83,11 +83,11 @@ class UpstreamChoiceTest {
             lab.follower("f");
             lab.follower("relay");
             Upstreams upstreams = new Upstreams(lab.peers("f"), lab.groups("f"), lab.cluster("f"), lab.progress("f"));
-            assertThat(upstreams.betterThan(FeedLab.STREAM, "relay", peer -> true, peer -> false))
+            assertThat(upstreams.hasBetterUpstream(FeedLab.STREAM, "relay", peer -> true, peer -> false))
                     .isTrue();
-            assertThat(upstreams.betterThan(FeedLab.STREAM, "relay", peer -> true, "m"::equals))
+            assertThat(upstreams.hasBetterUpstream(FeedLab.STREAM, "relay", peer -> true, "m"::equals))
                     .isFalse();
-            assertThat(upstreams.betterThan(FeedLab.STREAM, "m", peer -> true, peer -> false))
+            assertThat(upstreams.hasBetterUpstream(FeedLab.STREAM, "m", peer -> true, peer -> false))
                     .isFalse();
         } finally {
             lab.close();
@@ -99,10 +99,10 @@ class UpstreamChoiceTest {
     }
 
     private static String choose(Set<String> tooOld, boolean replace, Candidate... candidates) {
-        return choose(new UpstreamPolicy.Terms(peer -> true, tooOld::contains, List.of()), replace, candidates);
+        return choose(new UpstreamPolicy.Constraints(peer -> true, tooOld::contains, List.of()), replace, candidates);
     }
 
-    private static String choose(UpstreamPolicy.Terms terms, boolean replace, Candidate... candidates) {
+    private static String choose(UpstreamPolicy.Constraints terms, boolean replace, Candidate... candidates) {
         return UpstreamPolicy.choose(List.of(candidates), terms, HERE, replace)
                 .map(Upstream::peer)
                 .orElse(null);

@@ -2,7 +2,7 @@ package io.nexus.api.replication.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.replication.sink.UpstreamMonitor.Finding;
+import io.nexus.api.replication.sink.UpstreamMonitor.Health;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,13 +18,13 @@ class UpstreamWatchTest {
 
     @BeforeEach
     void choose() {
-        watch.chosen(nanos(now));
+        watch.reset(nanos(now));
     }
 
     @Test
     void silentForMoreThanThreeSeconds_isLeft() {
-        assertThat(lookFor(3_000, 100, 100)).isEqualTo(Finding.FINE);
-        assertThat(lookFor(250, 100, 100)).isEqualTo(Finding.SILENT);
+        assertThat(lookFor(3_000, 100, 100)).isEqualTo(Health.FINE);
+        assertThat(lookFor(250, 100, 100)).isEqualTo(Health.SILENT);
     }
 
     @Test
@@ -32,48 +32,48 @@ class UpstreamWatchTest {
         speaks(STEP, 100, 500);
         choose();
         seq = 50;
-        assertThat(speaks(4_000, 50, 50)).isEqualTo(Finding.FINE);
+        assertThat(speaks(4_000, 50, 50)).isEqualTo(Health.FINE);
     }
 
     @Test
     void upstreamThatStaysBehindTheBestNode_isLeftAboutASecondAfterHalfASecond() {
-        assertThat(speaks(2_000, 100, 200)).isEqualTo(Finding.FINE);
-        assertThat(speaks(250, 100, 200)).isEqualTo(Finding.LAGGING);
+        assertThat(speaks(2_000, 100, 200)).isEqualTo(Health.FINE);
+        assertThat(speaks(250, 100, 200)).isEqualTo(Health.LAGGING);
     }
 
     @Test
     void upstreamThatIsAlwaysAMomentBehind_stays() {
         for (int i = 0; i < 100; i++) {
             seq += 10;
-            assertThat(speaks(STEP, seq, seq + 10)).isEqualTo(Finding.FINE);
+            assertThat(speaks(STEP, seq, seq + 10)).isEqualTo(Health.FINE);
         }
     }
 
     @Test
     void upstreamThatGoesOnButAlwaysASecondBehind_isLeft() {
-        Finding finding = Finding.FINE;
-        for (int i = 0; i < 12 && finding == Finding.FINE; i++) {
+        Health finding = Health.FINE;
+        for (int i = 0; i < 12 && finding == Health.FINE; i++) {
             seq += 10;
             finding = speaks(STEP, seq, seq + 40);
         }
-        assertThat(finding).isEqualTo(Finding.LAGGING);
+        assertThat(finding).isEqualTo(Health.LAGGING);
     }
 
     @Test
     void upstreamThatSaidNothingOfItsPosition_isJudgedByWhatComes() {
-        assertThat(speaks(2_750, -1, 200)).isEqualTo(Finding.FINE);
-        assertThat(speaks(750, -1, 200)).isEqualTo(Finding.OVERTAKEN);
+        assertThat(speaks(2_750, -1, 200)).isEqualTo(Health.FINE);
+        assertThat(speaks(750, -1, 200)).isEqualTo(Health.OVERTAKEN);
     }
 
     @Test
     void anotherUpstream_isJudgedAnew() {
-        assertThat(speaks(1_500, 100, 200)).isEqualTo(Finding.FINE);
+        assertThat(speaks(1_500, 100, 200)).isEqualTo(Health.FINE);
         choose();
-        assertThat(speaks(1_500, 100, 200)).isEqualTo(Finding.FINE);
+        assertThat(speaks(1_500, 100, 200)).isEqualTo(Health.FINE);
     }
 
-    private Finding speaks(long millis, long upstreamSeq, long best) {
-        Finding finding = Finding.FINE;
+    private Health speaks(long millis, long upstreamSeq, long best) {
+        Health finding = Health.FINE;
         for (long passed = 0; passed < millis; passed += STEP) {
             heard = now + STEP;
             finding = lookFor(STEP, upstreamSeq, best);
@@ -81,9 +81,9 @@ class UpstreamWatchTest {
         return finding;
     }
 
-    private Finding lookFor(long millis, long upstreamSeq, long best) {
+    private Health lookFor(long millis, long upstreamSeq, long best) {
         now += millis;
-        return watch.look(nanos(now), nanos(heard), seq, upstreamSeq, best);
+        return watch.check(nanos(now), nanos(heard), seq, upstreamSeq, best);
     }
 
     private static long nanos(long millis) {

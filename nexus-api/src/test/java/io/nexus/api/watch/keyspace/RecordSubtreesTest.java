@@ -11,10 +11,10 @@ import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.watch.keyspace.ChangeSource.Changes;
+import io.nexus.api.watch.keyspace.ChangeSource.DifferenceReader;
 import io.nexus.api.watch.keyspace.ChangeSource.Differs;
 import io.nexus.api.watch.keyspace.ChangeSource.KeyChange;
 import io.nexus.api.watch.keyspace.ChangeSource.Lost;
-import io.nexus.api.watch.keyspace.ChangeSource.Rest;
 import io.nexus.statemachine.storage.InMemoryRecordDisk;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -103,7 +103,7 @@ class RecordSubtreesTest {
     void changes_areWhole_andOnlyOfTheSubtree() {
         ChangeSource source = Objects.requireNonNull(subscribers.changes());
         AtomicInteger woken = new AtomicInteger();
-        source.addWake(woken::incrementAndGet);
+        source.addWakeCallback(woken::incrementAndGet);
         String start = source.position();
         put(RecordKind.SUBSCRIBER, "s", "name", "Ann");
         put(RecordKind.DEVICE, "d", "serial", "S1");
@@ -136,7 +136,7 @@ class RecordSubtreesTest {
         service.delete(RecordKind.SUBSCRIBER, "gone", "", System.nanoTime() + 10_000_000_000L)
                 .join();
         ChangeSource source = Objects.requireNonNull(subscribers.changes());
-        try (Rest rest = ((Differs) source.read(elsewhere, 10)).rest()) {
+        try (DifferenceReader rest = ((Differs) source.read(elsewhere, 10)).reader()) {
             List<String> told = new ArrayList<>();
             Changes last = Objects.requireNonNull(rest.next());
             for (Changes page = last; !page.changes().isEmpty(); page = Objects.requireNonNull(rest.next())) {
@@ -154,8 +154,8 @@ class RecordSubtreesTest {
     @Test
     void closedRest_isNotRead() {
         ChangeSource source = Objects.requireNonNull(subscribers.changes());
-        Rest rest =
-                ((Differs) source.read(Objects.requireNonNull(devices.changes()).position(), 10)).rest();
+        DifferenceReader rest =
+                ((Differs) source.read(Objects.requireNonNull(devices.changes()).position(), 10)).reader();
         rest.close();
         assertThat(rest.next()).isNull();
     }

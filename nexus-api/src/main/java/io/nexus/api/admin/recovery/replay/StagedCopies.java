@@ -49,7 +49,7 @@ public final class StagedCopies {
             try (StoreSnapshot leaving = target.snapshot()) {
                 if (leaving != null) {
                     // The old Raft group may have regained its quorum and committed more since the replay.
-                    listener.onLeaving(leaving, BranchesRow.of(rows));
+                    listener.beforeBranchReplaced(leaving, BranchesRow.of(rows));
                 }
             }
             install.finish(parent);

@@ -2,11 +2,11 @@ package io.nexus.api.transport.http.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.service.AllocationView;
-import io.nexus.api.watch.keyspace.Values;
+import io.nexus.api.watch.keyspace.ValueRenderer;
 import io.nexus.statemachine.model.PoolEntry;
 
 /** Values of the key space in the dialect of /api/v1. */
-public final class JsonValues implements Values {
+public final class JsonValues implements ValueRenderer {
     @Override
     public JsonNode allocation(AllocationView holding) {
         return ApiV1Json.allocation(holding);

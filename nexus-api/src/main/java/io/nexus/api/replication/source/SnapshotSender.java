@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Sends a peer the snapshot of one segment, in key order. Runs on a bulk thread. */
-final class CatchUpSender implements Runnable {
+final class SnapshotSender implements Runnable {
     private static final int CHUNK_BYTES = 64 << 10;
 
     private final FeedHub hub;
@@ -24,7 +24,7 @@ final class CatchUpSender implements Runnable {
     private final List<RowChange> pending = new ArrayList<>();
     private int pendingBytes;
 
-    CatchUpSender(FeedHub hub, CatchUpRequest request, FlowControlledStream<CatchUpChunk> out) {
+    SnapshotSender(FeedHub hub, CatchUpRequest request, FlowControlledStream<CatchUpChunk> out) {
         this.hub = hub;
         this.request = request;
         this.out = out;
@@ -53,17 +53,17 @@ final class CatchUpSender implements Runnable {
                         "This node's replica is at log index " + position.index() + ", but the request needs "
                                 + request.getMinLogIndex() + ".");
             }
-            if (!FeedMapper.isKnown(request, position)) {
-                snapshot.scan(new byte[0], this::row);
+            if (!FeedMapper.requesterHasRows(request, position)) {
+                snapshot.scan(new byte[0], this::addRow);
                 flush();
             }
-            out.send(FeedMapper.last(position));
-        } catch (Interrupted e) {
+            out.send(FeedMapper.lastChunk(position));
+        } catch (UncheckedInterruptedException e) {
             throw e.cause;
         }
     }
 
-    private void row(byte[] key, byte[] value) {
+    private void addRow(byte[] key, byte[] value) {
         RowChange row = new RowChange(key.clone(), value.clone());
         pending.add(row);
         pendingBytes += RowCodec.size(row);
@@ -71,7 +71,7 @@ final class CatchUpSender implements Runnable {
             try {
                 flush();
             } catch (InterruptedException e) {
-                throw new Interrupted(e);
+                throw new UncheckedInterruptedException(e);
             }
         }
     }
@@ -85,11 +85,11 @@ final class CatchUpSender implements Runnable {
     }
 
     /** Carries an interrupt through the store's scan callback, which cannot throw checked exceptions. */
-    private static final class Interrupted extends RuntimeException {
+    private static final class UncheckedInterruptedException extends RuntimeException {
         private static final long serialVersionUID = 1;
         private final InterruptedException cause;
 
-        private Interrupted(InterruptedException cause) {
+        private UncheckedInterruptedException(InterruptedException cause) {
             super(cause);
             this.cause = cause;
         }

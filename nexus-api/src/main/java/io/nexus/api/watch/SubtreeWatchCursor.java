@@ -17,28 +17,28 @@ import org.jspecify.annotations.Nullable;
  * One watcher's cursor in a subtree with its own {@link ChangeSource}, such as the records. Serving thread only, except
  * that its scans are read on a bulk thread.
  */
-final class SourceTail implements WatchPart {
-    private static final int PAGE_MAX = 256;
+final class SubtreeWatchCursor implements WatchCursor {
+    private static final int MAX_VALUES_PER_PAGE = 256;
     /** The time to wait for changes that the watcher has seen on another node. After that they may be lost. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long BEHIND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Subtree subtree;
     private final ChangeSource source;
     private final List<List<String>> paths;
     private final LongSupplier nanoTime;
     private String position;
-    private boolean more;
+    private boolean mayHaveMore;
     private boolean behind;
-    private long behindNanos;
+    private long behindSinceNanos;
     private @Nullable Walk scan;
-    private @Nullable Lacking lacking;
+    private @Nullable MissedChangesScan missedChanges;
 
     /**
      * Creates a cursor at the source's current position.
      *
      * @param paths the watched paths, each including everything under it
      */
-    SourceTail(Subtree subtree, ChangeSource source, List<List<String>> paths, LongSupplier nanoTime) {
+    SubtreeWatchCursor(Subtree subtree, ChangeSource source, List<List<String>> paths, LongSupplier nanoTime) {
         this.subtree = subtree;
         this.source = source;
         this.paths = paths;
@@ -52,87 +52,87 @@ final class SourceTail implements WatchPart {
 
     void resume(String from) {
         position = from;
-        more = true;
+        mayHaveMore = true;
         behind = true;
-        behindNanos = nanoTime.getAsLong();
+        behindSinceNanos = nanoTime.getAsLong();
     }
 
     /** Signals that the source may have new changes. */
-    void woken() {
-        more = true;
+    void wake() {
+        mayHaveMore = true;
     }
 
     @Override
-    public void snapshot() {
+    public void startSnapshot() {
         close();
         position = source.position(); // Taken first, so that a change during the walk is also sent as a change.
-        more = true;
+        mayHaveMore = true;
         behind = false;
         scan = new Walk(paths);
     }
 
     @Override
     public @Nullable Scan scan() {
-        return scan == null ? lacking : scan;
+        return scan == null ? missedChanges : scan;
     }
 
     @Override
-    public void scanned(long seq) {
+    public void onScanFinished(long seq) {
         scan = null;
     }
 
     @Override
-    public List<WatchChange> changes(int max) throws Fallen {
-        List<WatchChange> told = new ArrayList<>();
-        Lacking open = lacking;
+    public List<WatchChange> changes(int max) throws ResyncRequiredException {
+        List<WatchChange> result = new ArrayList<>();
+        MissedChangesScan open = missedChanges;
         if (open != null) {
-            take(open, told);
+            collect(open, result);
         }
-        checkPatience();
-        while (scan == null && lacking == null && more && told.size() < max) {
-            ChangeSource.Reading reading = read(max);
+        checkBehindTimeout();
+        while (scan == null && missedChanges == null && mayHaveMore && result.size() < max) {
+            ChangeSource.ReadResult reading = read(max);
             if (reading instanceof ChangeSource.Changes changes) {
-                more = !changes.changes().isEmpty();
-                take(changes, told);
+                mayHaveMore = !changes.changes().isEmpty();
+                collect(changes, result);
             } else if (reading instanceof ChangeSource.Differs differs) {
-                lacking = new Lacking(differs.rest());
+                missedChanges = new MissedChangesScan(differs.reader());
             }
         }
-        return told;
+        return result;
     }
 
-    private ChangeSource.Reading read(int max) throws Fallen {
-        ChangeSource.Reading reading = source.read(position, max);
+    private ChangeSource.ReadResult read(int max) throws ResyncRequiredException {
+        ChangeSource.ReadResult reading = source.read(position, max);
         if (reading instanceof ChangeSource.Lost lost) {
-            throw new Fallen(Cause.TOO_OLD, lost.why());
+            throw new ResyncRequiredException(Cause.TOO_OLD, lost.reason());
         }
-        more = !(reading instanceof ChangeSource.Behind); // If it is behind, retry after the next wake-up.
-        if (!more && !behind) {
-            behindNanos = nanoTime.getAsLong();
+        mayHaveMore = !(reading instanceof ChangeSource.Behind); // If it is behind, retry after the next wake-up.
+        if (!mayHaveMore && !behind) {
+            behindSinceNanos = nanoTime.getAsLong();
         }
-        behind = !more;
+        behind = !mayHaveMore;
         return reading;
     }
 
     /** Consumes the page that a bulk thread has read, if there is one. */
-    private void take(Lacking open, List<WatchChange> told) {
+    private void collect(MissedChangesScan open, List<WatchChange> result) {
         ChangeSource.Changes read = open.read;
         open.read = null;
         if (read != null) {
-            take(read, told);
+            collect(read, result);
             if (read.changes().isEmpty()) {
                 open.close();
-                lacking = null;
+                missedChanges = null;
             }
         }
     }
 
-    private void take(ChangeSource.Changes changes, List<WatchChange> told) {
+    private void collect(ChangeSource.Changes changes, List<WatchChange> result) {
         position = changes.next();
-        changes.changes().stream().filter(this::wanted).map(this::change).forEach(told::add);
+        changes.changes().stream().filter(this::isWatched).map(this::change).forEach(result::add);
     }
 
-    private boolean wanted(ChangeSource.KeyChange change) {
+    private boolean isWatched(ChangeSource.KeyChange change) {
         return paths.stream()
                 .anyMatch(path -> change.path().size() >= path.size()
                         && change.path().subList(0, path.size()).equals(path));
@@ -140,12 +140,12 @@ final class SourceTail implements WatchPart {
 
     private WatchChange change(ChangeSource.KeyChange change) {
         String key = key(change.path());
-        JsonNode now = change.json();
+        JsonNode current = change.json();
         JsonNode previous = change.previous();
         return new WatchChange(
                 key,
-                now == null ? null : new Watched.Plain(key, now),
-                now != null || previous == null ? null : new Watched.Plain(key, previous));
+                current == null ? null : new Watched.Json(key, current),
+                current != null || previous == null ? null : new Watched.Json(key, previous));
     }
 
     private String key(List<String> path) {
@@ -155,36 +155,37 @@ final class SourceTail implements WatchPart {
     }
 
     @Override
-    public boolean settled() throws Fallen {
-        if (behind && more) {
-            ChangeSource.Reading unused = read(1);
+    public boolean isPositioned() throws ResyncRequiredException {
+        if (behind && mayHaveMore) {
+            ChangeSource.ReadResult unused = read(1);
         }
-        checkPatience();
+        checkBehindTimeout();
         return scan == null && !behind;
     }
 
-    private void checkPatience() throws Fallen {
-        if (behind && nanoTime.getAsLong() - behindNanos > PATIENCE_NANOS) {
-            throw new Fallen(Cause.NODE_BEHIND, "This node does not have all the changes that the watcher has seen.");
+    private void checkBehindTimeout() throws ResyncRequiredException {
+        if (behind && nanoTime.getAsLong() - behindSinceNanos > BEHIND_TIMEOUT_NANOS) {
+            throw new ResyncRequiredException(
+                    Cause.NODE_BEHIND, "This node does not have all the changes that the watcher has seen.");
         }
     }
 
     @Override
-    public void mark(TokenPlaces draft) {
-        draft.source(subtree.name(), position);
+    public void addPositionTo(WatchTokenBuilder token) {
+        token.setSubtreePosition(subtree.name(), position);
     }
 
     @Override
     public long lag() {
-        return behind || lacking != null ? 1 : 0;
+        return behind || missedChanges != null ? 1 : 0;
     }
 
     @Override
     public void close() {
         scan = null;
-        if (lacking != null) {
-            lacking.close();
-            lacking = null;
+        if (missedChanges != null) {
+            missedChanges.close();
+            missedChanges = null;
         }
     }
 
@@ -192,29 +193,29 @@ final class SourceTail implements WatchPart {
      * Reads the changes missed by a watcher that resumes from another node or an earlier run. Its pages are empty: the
      * data is kept here and sent by {@link #changes}.
      */
-    private static final class Lacking implements Scan {
-        private final ChangeSource.Rest rest;
+    private static final class MissedChangesScan implements Scan {
+        private final ChangeSource.DifferenceReader reader;
         private ChangeSource.@Nullable Changes read;
 
-        Lacking(ChangeSource.Rest rest) {
-            this.rest = rest;
+        MissedChangesScan(ChangeSource.DifferenceReader reader) {
+            this.reader = reader;
         }
 
         @Override
         public @Nullable Page next() {
-            read = rest.next();
+            read = reader.next();
             return read == null ? null : new Page(List.of(), 0, false);
         }
 
         @Override
         public void close() {
-            rest.close();
+            reader.close();
         }
     }
 
     /** Reads the watched paths depth first. A page may be short or empty, which bounds the work per page. */
     private final class Walk implements Scan {
-        private final Deque<Step> steps = new ArrayDeque<>();
+        private final Deque<PendingPath> pendingPaths = new ArrayDeque<>();
 
         /**
          * A path that remains to be read.
@@ -222,55 +223,56 @@ final class SourceTail implements WatchPart {
          * @param after the page token for listing its children. If it is null, the path's own value is read first, and
          *     the children are listed only if there is none.
          */
-        private record Step(List<String> path, @Nullable String after) {}
+        private record PendingPath(
+                List<String> path, @Nullable String after) {}
 
         Walk(List<List<String>> paths) {
-            paths.forEach(path -> steps.add(new Step(path, null)));
+            paths.forEach(path -> pendingPaths.add(new PendingPath(path, null)));
         }
 
         @Override
         public Page next() {
             List<Watched> found = new ArrayList<>();
-            Step step = steps.pollFirst();
-            if (step != null) {
-                read(step, found);
+            PendingPath pending = pendingPaths.pollFirst();
+            if (pending != null) {
+                read(pending, found);
             }
-            return new Page(found, 0, steps.isEmpty());
+            return new Page(found, 0, pendingPaths.isEmpty());
         }
 
-        private void read(Step step, List<Watched> found) {
-            String after = step.after;
+        private void read(PendingPath pending, List<Watched> found) {
+            String after = pending.after;
             if (after != null) {
-                list(step, after, found);
+                list(pending, after, found);
                 return;
             }
-            JsonNode own = subtree.get(step.path).json();
-            if (own != null) {
-                found.add(new Watched.Plain(key(step.path), own));
+            JsonNode value = subtree.get(pending.path).json();
+            if (value != null) {
+                found.add(new Watched.Json(key(pending.path), value));
             } else {
-                steps.addFirst(new Step(step.path, ""));
+                pendingPaths.addFirst(new PendingPath(pending.path, ""));
             }
         }
 
-        private void list(Step step, String after, List<Watched> found) {
-            Subtree.Page page = subtree.list(step.path, after, PAGE_MAX);
+        private void list(PendingPath pending, String after, List<Watched> found) {
+            Subtree.Page page = subtree.list(pending.path, after, MAX_VALUES_PER_PAGE);
             String next = page.next();
             if (next != null) {
-                steps.addFirst(new Step(step.path, next));
+                pendingPaths.addFirst(new PendingPath(pending.path, next));
             }
-            List<Step> below = new ArrayList<>();
+            List<PendingPath> children = new ArrayList<>();
             for (Subtree.Child child : page.children()) {
-                List<String> path = new ArrayList<>(step.path);
+                List<String> path = new ArrayList<>(pending.path);
                 path.add(child.name());
                 JsonNode json = child.json();
                 if (json != null) {
-                    found.add(new Watched.Plain(key(path), json));
+                    found.add(new Watched.Json(key(path), json));
                 } else {
-                    below.add(new Step(path, child.directory() ? "" : null));
+                    children.add(new PendingPath(path, child.directory() ? "" : null));
                 }
             }
-            for (int i = below.size() - 1; i >= 0; i--) {
-                steps.addFirst(below.get(i));
+            for (int i = children.size() - 1; i >= 0; i--) {
+                pendingPaths.addFirst(children.get(i));
             }
         }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The serving thread's position in one segment's {@link ChangeRing}. Watchers read no further than this, because only
  * the change sets up to here have been matched against their filters. Serving thread only.
  */
-final class Lane {
+final class DispatchCursor {
     final int stream;
     final ChangeRing ring;
 
@@ -16,10 +16,10 @@ final class Lane {
     @Nullable
     Cursor branch;
 
-    long dispatched;
+    long dispatchedSeq;
     private int epoch = -1;
 
-    Lane(int stream, ChangeRing ring) {
+    DispatchCursor(int stream, ChangeRing ring) {
         this.stream = stream;
         this.ring = ring;
     }
@@ -29,15 +29,15 @@ final class Lane {
      * the cause of the gap, or null if there is none.
      */
     @Nullable
-    Cause jumped(ChangeRing.View view) {
-        Cause why = epoch != view.epoch() ? Cause.REPLACED : dispatched < view.oldest() ? Cause.TOO_OLD : null;
-        if (why != null || branch == null) {
+    Cause detectGap(ChangeRing.View view) {
+        Cause cause = epoch != view.epoch() ? Cause.REPLACED : dispatchedSeq < view.oldest() ? Cause.TOO_OLD : null;
+        if (cause != null || branch == null) {
             epoch = view.epoch();
             branch = view.head();
-            if (why != null) {
-                dispatched = branch == null ? 0 : branch.seq();
+            if (cause != null) {
+                dispatchedSeq = branch == null ? 0 : branch.seq();
             }
         }
-        return why;
+        return cause;
     }
 }

@@ -20,33 +20,33 @@ import org.slf4j.LoggerFactory;
  * Runs the snapshot transfer of one read replica and installs its rows in a new store generation. A replica has at most
  * one transfer, which is running or waiting for a permit. Writer thread only.
  */
-final class CatchUpSlot {
-    private static final Logger LOG = LoggerFactory.getLogger(CatchUpSlot.class);
+final class SnapshotTransferSlot {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransferSlot.class);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(SnapshotReceiver.IDLE_TIMEOUT_SECONDS);
 
     private final int stream;
     private final SegmentStore store;
-    private final FollowContext node;
+    private final FollowContext context;
     private final Events events;
-    private @Nullable Transfer fetch;
+    private @Nullable Transfer transfer;
     private Effect.@Nullable StartCatchUp waiting;
 
     /** Called on the writer thread until the transfer is finished or abandoned. */
     interface Events {
-        void chunk(long session, CatchUpChunk chunk);
+        void onChunk(long transferId, CatchUpChunk chunk);
 
         /** The call has ended. {@code cause} is null if the peer completed it normally. */
-        void ended(long session, @Nullable Throwable cause);
+        void onTransferEnded(long transferId, @Nullable Throwable cause);
     }
 
     /** A running transfer and the store generation that it fills. */
     private record Transfer(
-            long session, SegmentStore.Install install, InboundStream<CatchUpRequest, CatchUpChunk> call) {}
+            long transferId, SegmentStore.Install install, InboundStream<CatchUpRequest, CatchUpChunk> call) {}
 
-    CatchUpSlot(int stream, SegmentStore store, FollowContext node, Events events) {
+    SnapshotTransferSlot(int stream, SegmentStore store, FollowContext context, Events events) {
         this.stream = stream;
         this.store = store;
-        this.node = node;
+        this.context = context;
         this.events = events;
     }
 
@@ -55,31 +55,31 @@ final class CatchUpSlot {
      * Returns false if the peer has left the cluster.
      */
     boolean start(Effect.StartCatchUp start) {
-        Channel channel = node.peers().bulk(start.peer());
+        Channel channel = context.peers().bulk(start.peer());
         if (channel == null) {
             return false;
         }
-        if (!node.fetches().take()) {
+        if (!context.transferPermits().tryAcquire()) {
             waiting = start;
             return true;
         }
         waiting = null;
-        long session = start.session();
+        long transferId = start.session();
         SegmentStore.Install install = store.install();
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("peer", start.peer())
                 .log("Snapshot transfer started");
         CatchUpRequest request = SnapshotReceiver.request(
-                        node.clusterId().get(), node.peers().selfId(), stream)
+                        context.clusterId().get(), context.peers().selfId(), stream)
                 .build();
         InboundStream<CatchUpRequest, CatchUpChunk> call = SnapshotReceiver.start(
                 channel,
                 request,
-                node.writer(),
-                chunk -> events.chunk(session, chunk),
-                cause -> events.ended(session, cause));
-        fetch = new Transfer(session, install, call);
+                context.writer(),
+                chunk -> events.onChunk(transferId, chunk),
+                cause -> events.onTransferEnded(transferId, cause));
+        transfer = new Transfer(transferId, install, call);
         return true;
     }
 
@@ -90,16 +90,16 @@ final class CatchUpSlot {
     }
 
     /** Returns the id of the running transfer if its peer has exceeded the idle timeout. */
-    OptionalLong silent(long nowNanos) {
-        Transfer current = fetch;
+    OptionalLong timedOut(long nowNanos) {
+        Transfer current = transfer;
         return current != null && nowNanos - current.call().lastReceivedNanos() > IDLE_TIMEOUT_NANOS
-                ? OptionalLong.of(current.session())
+                ? OptionalLong.of(current.transferId())
                 : OptionalLong.empty();
     }
 
     void put(List<RowChange> rows) {
-        if (fetch != null) {
-            SnapshotReceiver.putRows(fetch.install(), rows);
+        if (transfer != null) {
+            SnapshotReceiver.putRows(transfer.install(), rows);
         }
     }
 
@@ -109,7 +109,7 @@ final class CatchUpSlot {
      */
     @Nullable
     RuntimeException finish(Position position) {
-        Transfer finishing = fetch;
+        Transfer finishing = transfer;
         if (finishing == null) {
             return new IllegalStateException("No snapshot transfer is in progress.");
         }
@@ -120,8 +120,8 @@ final class CatchUpSlot {
         } catch (DigestMismatch | IllegalArgumentException e) {
             return e;
         }
-        fetch = null;
-        node.fetches().giveBack();
+        transfer = null;
+        context.transferPermits().release();
         LOG.atInfo()
                 .addKeyValue("stream", stream)
                 .addKeyValue("seq", position.seq())
@@ -131,12 +131,12 @@ final class CatchUpSlot {
 
     void abandon() {
         waiting = null;
-        Transfer abandoned = fetch;
+        Transfer abandoned = transfer;
         if (abandoned != null) {
-            fetch = null;
+            transfer = null;
             abandoned.call().cancel(SnapshotReceiver.CANCEL_REASON);
             abandoned.install().close();
-            node.fetches().giveBack();
+            context.transferPermits().release();
         }
     }
 }
