@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * Announces this node's addresses to each peer whose heartbeat reply shows that it dials the node elsewhere. Either the
- * peer missed the move, or a copy of this data directory has taken the node's place. In the second case the peer knows a
- * disk mark that this disk lacks, and this process must stop: no peer dials it, so nothing else would stop it from
+ * peer missed the move, or a copy of this data directory has taken the node's place. In the second case the peer knows
+ * a disk mark that this disk lacks, and this process must stop: no peer dials it, so nothing else would stop it from
  * campaigning under the same Raft id.
  *
  * <p>Thread-safe, never blocks. At most one announcement to each peer is in flight.

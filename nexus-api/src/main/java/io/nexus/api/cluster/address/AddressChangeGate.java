@@ -29,17 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node with a new peer or Raft address from starting its Raft groups until a majority of the <em>other</em> nodes
- * has accepted the address. The data directory could be a copy whose original still runs, and two processes with one
- * Raft id could vote twice in a term. Both would count themselves, so only the other nodes count here: any two of their
- * majorities share a node, and {@link AddressEndpoint} accepts only one of the processes.
+ * Keeps a node with a new peer or Raft address from starting its Raft groups until a majority of the <em>other</em>
+ * nodes has accepted the address. The data directory could be a copy whose original still runs, and two processes with
+ * one Raft id could vote twice in a term. Both would count themselves, so only the other nodes count here: any two of
+ * their majorities share a node, and {@link AddressEndpoint} accepts only one of the processes.
  *
  * <p>Each round first sends Hello to the old address, the topology's addresses and {@code cluster.peers}. That finds a
- * running original, and nodes that have moved too. The node announces itself only when enough nodes have replied and none
- * knows a newer disk, because an accepted announcement invalidates every other copy of the directory.
+ * running original, and nodes that have moved too. The node announces itself only when enough nodes have replied and
+ * none knows a newer disk, because an accepted announcement invalidates every other copy of the directory.
  *
- * <p>A peer that is down looks the same as one that forms a quorum with the original behind a partition. Only the operator
- * can tell them apart, and waives the majority by creating the confirmation file.
+ * <p>A peer that is down looks the same as one that forms a quorum with the original behind a partition. Only the
+ * operator can tell them apart, and waives the majority by creating the confirmation file.
  *
  * <p>Runs on the disk thread; {@link #reasons} and {@link #close} may be called from any thread.
  */
@@ -73,7 +73,10 @@ public final class AddressChangeGate implements AutoCloseable {
         this.retryInterval = retryInterval;
     }
 
-    /** Completes when the node may start; fails with {@link DataDirectoryException} if it must not, or if the disk fails. */
+    /**
+     * Completes when the node may start; fails with {@link DataDirectoryException} if it must not, or if the disk
+     * fails.
+     */
     public CompletableFuture<Void> start() {
         thread.run(() -> step(this::discover));
         return passed;

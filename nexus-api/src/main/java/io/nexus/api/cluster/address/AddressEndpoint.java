@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * Accepts the new addresses of another node. It serves before this node has started its Raft groups, so that nodes
  * which move at the same time can accept each other.
  *
- * <p>The sender must be reachable at the new address, and its disk must contain the last {@link DiskMarks mark} that this
- * node has from its node id. Accepting stores the sender's newest mark. Each process draws its own marks, so of two
- * processes that run on copies of one data directory, this node accepts only one.
+ * <p>The sender must be reachable at the new address, and its disk must contain the last {@link DiskMarks mark} that
+ * this node has from its node id. Accepting stores the sender's newest mark. Each process draws its own marks, so of
+ * two processes that run on copies of one data directory, this node accepts only one.
  *
  * <p>Thread-safe, never blocks.
  */

@@ -69,7 +69,6 @@ public final class BootstrapProtocol implements AutoCloseable {
     private final BootstrapPolicy policy;
     private final BootstrapResponder responder;
     private final BootstrapTransport transport;
-
     private final EventThread thread;
     private final Duration interval;
     private final CompletableFuture<ClusterPlan> committed = new CompletableFuture<>();
@@ -95,7 +94,6 @@ public final class BootstrapProtocol implements AutoCloseable {
         this.policy = new BootstrapPolicy(config);
         this.responder = new BootstrapResponder(identity, config, policy, thread);
         this.transport = transport;
-
         this.thread = thread;
         this.interval = interval;
     }
@@ -380,17 +378,17 @@ public final class BootstrapProtocol implements AutoCloseable {
             List<String> addresses,
             Function<String, CompletableFuture<T>> call,
             Consumer<Map<String, CallResult<T>>> next) {
-        Map<String, CallResult<T>> responder = new TreeMap<>();
+        Map<String, CallResult<T>> results = new TreeMap<>();
         for (String address : addresses) {
             thread.when(call.apply(address), (reply, failure) -> {
-                responder.put(address, new CallResult<>(reply, failure == null ? "" : RpcFailureText.text(failure)));
-                if (responder.size() == addresses.size()) {
-                    runStep(() -> next.accept(responder));
+                results.put(address, new CallResult<>(reply, failure == null ? "" : RpcFailureText.text(failure)));
+                if (results.size() == addresses.size()) {
+                    runStep(() -> next.accept(results));
                 }
             });
         }
         if (addresses.isEmpty()) {
-            next.accept(responder);
+            next.accept(results);
         }
     }
 

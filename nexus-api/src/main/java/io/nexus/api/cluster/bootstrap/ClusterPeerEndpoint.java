@@ -120,7 +120,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
 
     @Override
     public void found(FoundRequest request, StreamObserver<FoundReply> observer) {
-        answer(responder.handleProposal(request), observer);
+        replyWhenDone(responder.handleProposal(request), observer);
     }
 
     @Override
@@ -132,7 +132,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
                     .build());
             observer.onCompleted();
         } else {
-            answer(current.replacements.replace(request), observer);
+            replyWhenDone(current.replacements.replace(request), observer);
         }
     }
 
@@ -158,7 +158,7 @@ public final class ClusterPeerEndpoint extends ClusterPeerServiceGrpc.ClusterPee
         observer.onCompleted();
     }
 
-    private static <T> void answer(CompletableFuture<T> future, StreamObserver<T> observer) {
+    private static <T> void replyWhenDone(CompletableFuture<T> future, StreamObserver<T> observer) {
         CompletableFuture<T> unused = future.whenComplete((reply, failure) -> {
             if (failure != null) {
                 observer.onError(Status.INTERNAL

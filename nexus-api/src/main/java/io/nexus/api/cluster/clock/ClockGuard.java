@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * {@link LeaseClock}, which only slews towards this time, keeps their steps out of the log.
  *
  * <p>After startup, no time is available until the clocks of a majority of the nodes are known, or until
- * {@value #STARTUP_GRACE_SECONDS} seconds after the first heartbeat. Without that limit, a node that wins an election but gets
- * no heartbeat replies would block its segments forever.
+ * {@value #STARTUP_GRACE_SECONDS} seconds after the first heartbeat. Without that limit, a node that wins an election
+ * but gets no heartbeat replies would block its segments forever.
  *
  * <p>Thread-safe and non-blocking.
  */

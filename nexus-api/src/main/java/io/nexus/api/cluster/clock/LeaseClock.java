@@ -141,9 +141,9 @@ public final class LeaseClock implements TimestampSource {
      * Steps the clock where slewing would be wrong.
      *
      * <ul>
-     *   <li>Forward, to a time that the wall time has reached and a peer or the log has reached too. A clock that stayed
-     *       behind the log would stop expiry, because the state machine's clock never goes back. This covers a node that
-     *       was suspended, a node that started with a slow wall clock, and a leader that has no lease clock.
+     *   <li>Forward, to a time that the wall time has reached and a peer or the log has reached too. A clock that
+     *       stayed behind the log would stop expiry, because the state machine's clock never goes back. This covers a
+     *       node that was suspended, a node that started with a slow wall clock, and a leader that has no lease clock.
      *   <li>To the median of the lease clocks, if this one is beyond the tolerance: the monotonic clock of this node is
      *       wrong. A step back stops at the wall time, in case the median is a node that was suspended.
      * </ul>

@@ -41,11 +41,11 @@ import org.jspecify.annotations.Nullable;
  * replica.
  *
  * <p><b>Batching.</b> Waiting requests share the next round, and a reply counts for a request only if its round began
- * after the request. A round begins once the previous one has its majorities, or {@value #ROUND_SPACING_MILLIS} ms after the
- * previous one began, so an unresponsive replica delays no request. Periodic heartbeats count as rounds too.
+ * after the request. A round begins once the previous one has its majorities, or {@value #ROUND_SPACING_MILLIS} ms
+ * after the previous one began, so an unresponsive replica delays no request. Periodic heartbeats count as rounds too.
  *
- * <p>Threads: {@link #confirm} and {@link #latestConfirmation} may be called from any thread. Everything else is confined to the
- * cluster thread.
+ * <p>Threads: {@link #confirm} and {@link #latestConfirmation} may be called from any thread. Everything else is
+ * confined to the cluster thread.
  */
 public final class QuorumLeadershipCheck implements LeadershipCheck {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(950);
@@ -68,7 +68,8 @@ public final class QuorumLeadershipCheck implements LeadershipCheck {
     private boolean stopped;
 
     /**
-     * @param completionExecutor completes the futures, so that callers' dependent actions do not run on the cluster thread
+     * @param completionExecutor completes the futures, so that callers' dependent actions do not run on the cluster
+     *     thread
      * @param listener receives each confirmation, on the cluster thread
      */
     public QuorumLeadershipCheck(

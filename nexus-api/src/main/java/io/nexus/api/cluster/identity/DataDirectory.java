@@ -50,7 +50,10 @@ public record DataDirectory(Path root) {
         return root.resolve("recovery");
     }
 
-    /** The operator creates this file to let the node start at a new address without its peers: {@code AddressChangeGate}. */
+    /**
+     * The operator creates this file to let the node start at a new address without its peers:
+     * {@code AddressChangeGate}.
+     */
     public Path addressConfirmation() {
         return root.resolve("confirm-address-change");
     }

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
  * One operation on a Raft group, which {@link ReplicaReconciler} runs.
  *
  * @param description a verb phrase that describes the operation, for the log and for status
- * @param isReconfiguration true if the operation changes the configuration or leader of a group that this node leads; its
- *     failure is then a warning and does not affect this node's readiness
+ * @param isReconfiguration true if the operation changes the configuration or leader of a group that this node leads;
+ *     its failure is then a warning and does not affect this node's readiness
  */
 record ReplicaOperation(
         String description, int segment, boolean isReconfiguration, Supplier<CompletableFuture<?>> start) {

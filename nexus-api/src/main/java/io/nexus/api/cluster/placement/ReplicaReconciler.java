@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Safety.</b> A Raft group that was created on this node and then lost is never recreated. An empty replica under
  * the old node id would have forgotten its votes and the entries that it acknowledged. The operator must empty the data
  * directory instead, and the node returns with a new id. A local group is removed only if the topology is known to be
- * recent and the group's leader reports that this node is not in its configuration. {@link #removeObsoleteMetaReplica} describes the
- * one exception.
+ * recent and the group's leader reports that this node is not in its configuration. {@link #removeObsoleteMetaReplica}
+ * describes the one exception.
  *
  * <p>Threads: reconciliation runs on the disk thread and may block. {@link #problems} and {@link #warnings} may be
  * called from any thread.
