@@ -6,18 +6,18 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import java.util.List;
 
-/** Pool groups and ISP configurations as values of the key space. Pure. */
+/** Converts pool groups and ISP configurations to the JSON values of the key space and the HTTP API. Stateless. */
 public final class CatalogueJson {
     private CatalogueJson() {}
 
-    /** Without its use. */
+    /** Converts a pool group without its usage. */
     public static ObjectNode group(GroupEntry entry) {
         ObjectNode json = ProtoJson.of(CatalogueMapper.group(entry));
         json.remove(List.of("size", "allocated", "utilization", "members", "as_of", "token"));
         return json;
     }
 
-    /** With its use, without the pools themselves. */
+    /** Converts a pool group with its usage, but without the details of its pools. */
     public static ObjectNode group(GroupView view) {
         ObjectNode json = ProtoJson.of(CatalogueMapper.group(view));
         json.remove(List.of("members", "as_of", "token"));

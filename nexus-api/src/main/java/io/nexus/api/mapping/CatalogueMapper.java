@@ -11,7 +11,7 @@ import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
 
-/** Between pool groups and ISP configurations in {@code nexus.v1} and what the services take and give. Pure. */
+/** Converts pool groups and ISP configurations between {@code nexus.v1} messages and service values. Stateless. */
 public final class CatalogueMapper {
     private CatalogueMapper() {}
 
@@ -27,7 +27,7 @@ public final class CatalogueMapper {
                 .build();
     }
 
-    /** Also what HTTP answers. */
+    /** Converts a pool group with its usage. */
     public static Group group(GroupView view) {
         return group(view.entry()).toBuilder()
                 .setSize(view.size())
@@ -36,7 +36,7 @@ public final class CatalogueMapper {
                 .build();
     }
 
-    /** A group without its use. */
+    /** Converts a pool group without its usage. */
     public static Group group(GroupEntry entry) {
         return Group.newBuilder()
                 .setId(entry.id())
@@ -60,7 +60,6 @@ public final class CatalogueMapper {
                 isp.getPartialLogin());
     }
 
-    /** Also what HTTP answers. */
     public static Isp isp(IspEntry entry) {
         return Isp.newBuilder()
                 .setId(entry.spec().id())

@@ -10,7 +10,7 @@ import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.statemachine.model.SeatMove;
 
-/** From the cluster's state to the messages of {@code nexus.v1}. Pure. */
+/** Converts the cluster status and the hash ring to {@code nexus.v1} messages. Stateless. */
 public final class ClusterMapper {
     private ClusterMapper() {}
 

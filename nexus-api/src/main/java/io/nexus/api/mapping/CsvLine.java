@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Comma-separated values as RFC 4180 has them: quotes around commas, quotes and line breaks, quotes doubled.
+ * Writes one line of CSV (RFC 4180). A cell with a comma, a quote or a line break is quoted, and its quotes are
+ * doubled.
  *
- * <p>Subscribers choose some of the text, and operators open the files in spreadsheets. A text that would start a formula
- * is therefore escaped with a leading apostrophe and quoted. So is a text with white space at either end, which an
- * import would otherwise strip.
+ * <p>Subscribers choose some of the text, and operators open the files in spreadsheets. A text that would start a
+ * formula is therefore escaped with a leading apostrophe and quoted. So is a text with white space at either end, which
+ * an import would otherwise strip.
  */
 public final class CsvLine {
     private static final String ESCAPE = "'";
@@ -18,7 +19,7 @@ public final class CsvLine {
 
     private CsvLine() {}
 
-    /** Without an end of line. */
+    /** Formats the cells without a line terminator. */
     public static String of(List<?> cells) {
         return cells.stream().map(CsvLine::cell).collect(Collectors.joining(","));
     }

@@ -12,14 +12,13 @@ import io.nexus.api.v1.WhoHadResponse;
 import io.nexus.statemachine.command.Outcome;
 import java.util.HexFormat;
 
-/** History from what the services give to the messages of {@code nexus.v1}. Pure. */
+/** Converts allocation history and dry run results to {@code nexus.v1} messages. Stateless. */
 public final class HistoryMapper {
     private static final HexFormat MAC = HexFormat.ofDelimiter(":");
     private static final HexFormat DUID = HexFormat.of();
 
     private HistoryMapper() {}
 
-    /** Also what HTTP answers. */
     public static WhoHadResponse response(WhoHad past) {
         WhoHadResponse.Builder response = WhoHadResponse.newBuilder()
                 .setTruncated(past.truncated())
@@ -31,7 +30,6 @@ public final class HistoryMapper {
         return response.build();
     }
 
-    /** Also what HTTP answers. */
     public static ExplainResponse response(Explained explained) {
         ExplainResponse.Builder response = ExplainResponse.newBuilder().setAnsweredBy(explained.answeredBy());
         explained.units().forEach(unit -> response.addUnits(unit(unit)));

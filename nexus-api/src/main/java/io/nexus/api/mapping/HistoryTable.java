@@ -9,10 +9,10 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Who had an address, or for whom it was reserved: never both in one table, and no column of the same name that tells a person
- * or a time.
+ * The past holders or the past reservations of an address, as a table for CSV output. The two tables use different
+ * column names for persons and times, so that a reservation cannot be mistaken for an allocation.
  *
- * @param rows in the order of the columns: numbers and texts, an empty text where there is none
+ * @param rows numbers and texts in column order; a missing value is an empty text
  */
 public record HistoryTable(List<String> columns, List<List<Object>> rows) {
     private static final List<String> TENURES = List.of(
@@ -45,7 +45,7 @@ public record HistoryTable(List<String> columns, List<List<Object>> rows) {
                 past.getReservationsList().stream().map(HistoryTable::row).toList());
     }
 
-    /** The names of the columns and then the rows, as CSV without ends of lines. */
+    /** Returns the header and then the rows, as CSV lines without terminators. */
     public Stream<String> lines() {
         return Stream.concat(Stream.of(columns), rows.stream()).map(CsvLine::of);
     }
@@ -79,7 +79,11 @@ public record HistoryTable(List<String> columns, List<List<Object>> rows) {
                 tenure.getReason().toLowerCase(Locale.ROOT));
     }
 
-    /** @param unixMillis 0: not known, or not over */
+    /**
+     * Formats a time.
+     *
+     * @param unixMillis 0 if the time is unknown or the period has not ended
+     */
     private static String time(long unixMillis) {
         return unixMillis == 0 ? "" : Instant.ofEpochMilli(unixMillis).toString();
     }

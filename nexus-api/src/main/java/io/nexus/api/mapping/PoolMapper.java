@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Between the terms of a pool in {@code nexus.v1} and what the services take and give. Pure. */
+/** Converts pools and reservations between {@code nexus.v1} messages and service values. Stateless. */
 public final class PoolMapper {
     private PoolMapper() {}
 
@@ -100,7 +100,7 @@ public final class PoolMapper {
         return (gateway == null ? builder : builder.setGateway(gateway.address())).build();
     }
 
-    /** What a write answers with. */
+    /** Builds the response to a create or an update. */
     public static Pool written(PoolView pool, Token token) {
         return pool(pool).toBuilder().setToken(token.encode()).build();
     }
@@ -112,7 +112,6 @@ public final class PoolMapper {
                 .build();
     }
 
-    /** Also what HTTP answers. */
     public static ListReservationsResponse reservations(
             List<UnitReader.Reservation> reservations, List<ReadPosition> asOf) {
         ListReservationsResponse.Builder response = ListReservationsResponse.newBuilder();
@@ -122,7 +121,6 @@ public final class PoolMapper {
         return response.addAllAsOf(ProtoMapper.asOf(asOf)).build();
     }
 
-    /** As lists have it; also what HTTP answers. */
     public static Reservation reservation(UnitReader.Reservation reservation) {
         return Reservation.newBuilder()
                 .setIp(reservation.prefix().address())
@@ -196,7 +194,7 @@ public final class PoolMapper {
         return switch (policy) {
             case ALLOC_POLICY_UNSPECIFIED -> null;
             case UNRECOGNIZED ->
-                throw Problem.field("policy", "is not a policy that this version knows")
+                throw Problem.field("policy", "This version of Nexus does not know the allocation policy.")
                         .exception();
             default -> AllocPolicy.ofCode(policy.getNumber());
         };
@@ -206,7 +204,7 @@ public final class PoolMapper {
         return switch (policy) {
             case HOLD_POLICY_UNSPECIFIED -> null;
             case UNRECOGNIZED ->
-                throw Problem.field("hold_policy", "is not a policy that this version knows")
+                throw Problem.field("hold_policy", "This version of Nexus does not know the hold policy.")
                         .exception();
             default -> HoldPolicy.ofCode(policy.getNumber());
         };

@@ -20,12 +20,15 @@ import io.nexus.statemachine.model.Prefix;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Between the messages of {@code nexus.v1} and what the services take and give. Pure. */
+/**
+ * Converts allocations, lookup results and read consistency between {@code nexus.v1} messages and service values.
+ * Stateless apart from one cache.
+ */
 public final class ProtoMapper {
     private static final HexFormat MAC = HexFormat.ofDelimiter(":");
     private static final HexFormat DUID = HexFormat.of();
 
-    /** Lookups within a millisecond share theirs. */
+    /** Lookups within the same millisecond share one list of positions, which is converted only once. */
     private static final LastValueCache<List<ReadPosition>, List<io.nexus.api.v1.AsOf>> AGES =
             new LastValueCache<>(ProtoMapper::asOf);
 
@@ -103,7 +106,7 @@ public final class ProtoMapper {
         return allocation.build();
     }
 
-    /** Rounded up: nobody is told that a lease ended while it still holds. */
+    /** Rounds up, so that the reported expiry is never earlier than the real one. */
     private static long seconds(long millis) {
         return (millis + 999) / 1_000;
     }

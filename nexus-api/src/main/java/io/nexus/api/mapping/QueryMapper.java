@@ -8,7 +8,9 @@ import io.nexus.api.v1.ListAllocationsResponse;
 import io.nexus.api.v1.PoolRelease;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 
-/** Between the messages of query.proto and what the services take and give. Pure. */
+/**
+ * Converts allocation queries and BNG release results between {@code nexus.v1} messages and service values. Stateless.
+ */
 public final class QueryMapper {
     private QueryMapper() {}
 

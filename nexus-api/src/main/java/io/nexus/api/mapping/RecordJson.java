@@ -11,14 +11,14 @@ import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.Set;
 
-/** Records as JSON under /api/v1: times are RFC 3339, and what is not there is left out. */
+/** Converts records to the JSON of {@code /api/v1}. Times are in RFC 3339 format, and unset fields are omitted. */
 public final class RecordJson {
-    /** What a record shows besides what is written. */
+    /** The fields that a response adds to those that a client writes. */
     public static final Set<String> SHOWN = Set.of("id", "version", "node_id", "updated_at", "as_of");
 
     private RecordJson() {}
 
-    /** A record with its version. */
+    /** Converts a record, including its version. */
     public static ObjectNode of(View view) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("id", view.id());
         for (RecordField field : view.kind().fields()) {
@@ -47,12 +47,12 @@ public final class RecordJson {
         }
     }
 
-    /** Unix seconds of a time; 0 for no text. */
+    /** Parses an RFC 3339 time to Unix seconds. An empty text yields 0. */
     public static long seconds(String field, String time) {
         try {
             return time.isEmpty() ? 0 : OffsetDateTime.parse(time).toEpochSecond();
         } catch (DateTimeException e) {
-            throw Problem.field(field, "is not a time like 2026-01-31T12:00:00Z")
+            throw Problem.field(field, "The value must be an RFC 3339 time, such as 2026-01-31T12:00:00Z.")
                     .exception();
         }
     }

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Between the messages of {@code record.proto} and the fields of records. Both have the same names: {@link RecordKind}
- * says which, and a test holds the messages to it.
+ * Converts between the messages of {@code record.proto} and record fields, matching them by name. {@link RecordKind}
+ * lists the names, and a test checks the messages against it.
  */
 public final class RecordMapper {
     private RecordMapper() {}
@@ -43,14 +43,14 @@ public final class RecordMapper {
         return map;
     }
 
-    /** What was asked for. Fails if there is no such record. */
+    /** Fills the builder from a read, including its position. Throws if the record does not exist. */
     public static <B extends Message.Builder> B fill(B builder, Read read) {
         fill(builder, read.existing());
         builder.setField(descriptor(builder.getDescriptorForType(), "as_of"), ProtoMapper.asOf(read.asOf()));
         return builder;
     }
 
-    /** Fills the builder of the record's own message. */
+    /** Fills the builder, which must be for the message type of the record's kind. */
     public static <B extends Message.Builder> B fill(B builder, View view) {
         Descriptor type = builder.getDescriptorForType();
         builder.setField(descriptor(type, "id"), view.id());

@@ -6,9 +6,9 @@ import io.nexus.statemachine.model.PoolEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An allocation with what a gateway needs besides.
+ * An allocation together with its pool, from which a response takes the default gateway and the DNS servers.
  *
- * @param pool null while this node does not know the pool
+ * @param pool null if this node does not know the pool yet
  * @param subscriber the id that a response shows: the caller's spelling if the request named one, else the stored id
  */
 public record AllocationView(

@@ -8,13 +8,16 @@ import io.nexus.statemachine.command.Command;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Submits the meta group's part of a mutating call, so that a retry gets the first outcome. Thread-safe, never blocks. */
+/**
+ * Submits the meta group's part of a mutating call, so that a retry gets the outcome of the first attempt. Thread-safe;
+ * never blocks.
+ */
 public record CatalogueCalls(CommandRouter router, CommandIds ids) {
     /**
      * Prepares one call.
      *
-     * @param kind of the call; with the subject and the request id it gives the command id, so it must never change
-     * @param subject the id of the pool, group, ISP or node
+     * @param kind the kind of call; it is hashed into the command id, so it must never change
+     * @param subject the id of the pool, pool group, ISP or node
      * @param request see {@link Idempotency#once}
      */
     public Call call(
@@ -24,7 +27,9 @@ public record CatalogueCalls(CommandRouter router, CommandIds ids) {
                 router.submit(META_SEGMENT, commandId, idempotency.once(router, command, request), deadlineNanos);
     }
 
-    /** Every command of a call has the same id. Read the result with {@link Outcomes#accepted}. */
+    /**
+     * Submits the commands of one call, all under the same command id. Read the result with {@link Outcomes#accepted}.
+     */
     public interface Call {
         CompletableFuture<CommandResult> submit(Command command);
     }

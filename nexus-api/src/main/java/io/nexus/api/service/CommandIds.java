@@ -11,20 +11,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names commands. A request that the caller named gets the same command id on every node; the others get one from a
- * sequence of this process that starts at random, so that two processes hardly ever use the same. Thread-safe.
+ * Assigns the command ids by which the state machine detects duplicates. A request with a request id hashes to the same
+ * command id on every node. Other requests draw from a per-process sequence with a random start, so collisions between
+ * processes are improbable. Thread-safe.
  */
 public final class CommandIds {
     private final AtomicLong next = new AtomicLong(new SecureRandom().nextLong());
 
-    /** Never repeats within this process. */
+    /** Returns the next id of the sequence, which never repeats within this process. */
     public long next() {
         return next.getAndIncrement();
     }
 
     /**
-     * @param kind of the request: one request id may be used once for each
-     * @param requestId null: the caller gave none
+     * Returns the command id of a request.
+     *
+     * @param kind the kind of request; a request id may be used once per kind
+     * @param requestId null if the caller gave none, which yields a fresh id
      */
     public long of(String kind, String subscriber, @Nullable String requestId) {
         if (requestId == null) {
@@ -40,7 +43,7 @@ public final class CommandIds {
         return ByteBuffer.wrap(digest.digest()).getLong();
     }
 
-    /** The id for the next step of a request, after the step with this id has ended without an effect. */
+    /** Derives the id for the next step of a request, after the step with this id has ended without effect. */
     public static long after(long commandId) {
         return ByteBuffer.wrap(sha256().digest(ByteBuffer.allocate(Long.BYTES)
                         .putLong(commandId)
@@ -48,7 +51,9 @@ public final class CommandIds {
                 .getLong();
     }
 
-    /** For requests of which a subscriber may make several under one request id: one for each holding. */
+    /**
+     * Like {@link #of}, but also hashes the pool, DUID and IAID, so that one request id can cover several allocations.
+     */
     public long ofHolding(String kind, String poolId, Identity owner, @Nullable String requestId) {
         String which = requestId == null
                 ? kind
@@ -60,7 +65,7 @@ public final class CommandIds {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("The JDK does not provide SHA-256.", e);
         }
     }
 }

@@ -7,37 +7,38 @@ import io.nexus.statemachine.model.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a subscriber's allocate in a pool would be answered now.
+ * The predicted result of an allocate in one pool.
  *
- * @param foreseen what it would be given; null: nothing
- * @param refusal why it would be given nothing; null: it would
+ * @param foreseen the address that would be allocated; null if the request would be rejected
+ * @param refusal the reason for the rejection; null if the request would succeed
  */
 public record DryRunResult(
         String poolId,
         @Nullable Foreseen foreseen,
         @Nullable Problem refusal) {
-    /** One sentence. */
+    /** Explains the result in one sentence. */
     public String why() {
         if (foreseen == null) {
             return refusal == null ? "" : refusal.message();
         }
         return switch (foreseen.prospect()) {
-            case HELD_ALREADY -> "it has this already, and gets it again";
-            case RETURNED -> "it had this last, and has the first right to it";
-            case RESERVED -> "this is reserved for it";
-            case REQUESTED -> "this is free for it";
-            case NEXT_FREE -> "this is the next free one, unless somebody else comes first";
-            case YIELDED -> "nothing is free but this, which its last owner has not come back to";
+            case HELD_ALREADY -> "The subscriber already holds this address and would keep it.";
+            case RETURNED -> "The subscriber was the last holder of this address and has priority for it.";
+            case RESERVED -> "This address is reserved for the subscriber.";
+            case REQUESTED -> "The requested address is available to the subscriber.";
+            case NEXT_FREE -> "This is the next free address, unless another request takes it first.";
+            case YIELDED ->
+                "No address is free, so the subscriber would get this one, which is on hold for its last holder.";
         };
     }
 
-    /** What to do about a refusal; empty: there is none. */
+    /** Returns advice for a rejection, or an empty string if the request would succeed. */
     public String next() {
         if (refusal == null) {
             return "";
         }
         return refusal.reason() == Reason.POOL_EXHAUSTED
-                ? "make the pool larger, add another to its group, release addresses, or hold them for a shorter time"
+                ? "enlarge the pool, add a pool to its pool group, release addresses, or shorten the hold time"
                 : StatusTable.row(refusal.reason()).advice();
     }
 }

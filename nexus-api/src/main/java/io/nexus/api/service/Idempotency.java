@@ -39,11 +39,11 @@ public final class Idempotency {
     public static Idempotency of(String requestId, long retryAgeMillis) {
         String id = RequestValidator.requestId(requestId);
         if (retryAgeMillis < 0) {
-            throw Problem.field("retry_age_ms", "must not be negative: %d", retryAgeMillis)
+            throw Problem.field("retry_age_ms", "The value must not be negative, but is %d.", retryAgeMillis)
                     .exception();
         }
         if (id == null && retryAgeMillis > 0) {
-            throw Problem.field("retry_age_ms", "needs the request_id of the first attempt")
+            throw Problem.field("retry_age_ms", "A retry must carry the request_id of the first attempt.")
                     .exception();
         }
         return id == null ? NONE : new Idempotency(id, Math.min(retryAgeMillis, AGE_MILLIS_MAX), System.nanoTime());

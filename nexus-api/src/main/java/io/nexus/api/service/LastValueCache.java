@@ -4,8 +4,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what was made of the last value, for values that many callers in a row share: as long as the same object
- * comes, it is made once. Thread-safe; never blocks.
+ * Caches the result of a function for its most recent argument, which is compared by identity. It suits values that
+ * many consecutive callers share. Thread-safe; never blocks.
  */
 public final class LastValueCache<T, R> {
     private final Function<T, R> make;
@@ -13,7 +13,11 @@ public final class LastValueCache<T, R> {
 
     private record Made<T, R>(T of, R result) {}
 
-    /** @param make a function of its argument alone */
+    /**
+     * Creates an empty cache.
+     *
+     * @param make a pure function
+     */
     public LastValueCache(Function<T, R> make) {
         this.make = make;
     }

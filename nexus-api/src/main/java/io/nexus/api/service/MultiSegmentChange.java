@@ -8,15 +8,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Changes in several segments that are one request to the caller, which must not be repeated once a part is done. */
+/**
+ * Combines the results of a request that changes several segments. Such a request is not atomic, so the caller must not
+ * blindly repeat it once a part has been applied.
+ */
 public final class MultiSegmentChange {
     private MultiSegmentChange() {}
 
     /**
-     * What was done, once everything is decided. Where a part failed and another was done, or may have been, that is an
-     * OUTCOME_UNKNOWN: every other failure tells the caller that nothing was changed.
+     * Waits for all parts and returns their results. If one part failed while another was applied, or may have been,
+     * the future fails with OUTCOME_UNKNOWN, because every other reason tells the caller that nothing changed.
      *
-     * @param parts empty where there was nothing to do any more
+     * @param parts each completes with an empty value if its target no longer existed
      */
     public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<Optional<T>>> parts) {
         List<T> done = new ArrayList<>();
@@ -49,7 +52,8 @@ public final class MultiSegmentChange {
                 ? first
                 : Problem.of(
                         Reason.OUTCOME_UNKNOWN,
-                        "Only %d of %d were done for certain: look up what is left before you repeat it. %s: %s",
+                        "Only %d of %d changes are known to be applied. Look up the current state before you repeat"
+                                + " the request. %s: %s",
                         done,
                         parts,
                         first.reason(),

@@ -3,18 +3,20 @@ package io.nexus.api.service;
 import java.util.List;
 
 /**
- * Whether this node has what it needs to serve everything: the meta state, and every stream live once. Thread-safe,
- * never blocks. A node that is not ready still answers lookups.
+ * Reports whether this node can serve all requests: it has the meta group's state, and each of its replicas has caught
+ * up at least once. A node that is not ready may still serve lookups. Thread-safe; never blocks.
  */
 public interface Readiness {
     boolean ready();
 
-    /** True once lookups are answered from the store; needs no quorum, and may be long before {@link #ready}. */
+    /**
+     * Returns true once lookups are served from the store. That needs no quorum and may be long before {@link #ready}.
+     */
     boolean serves();
 
-    /** What is missing, a sentence each; empty exactly if {@link #ready}. */
+    /** Returns one sentence for each unmet condition. The list is empty exactly if the node is {@link #ready}. */
     List<String> reasons();
 
-    /** What is wrong though this node can serve, a sentence each. */
+    /** Returns one sentence for each problem that does not prevent the node from serving. */
     List<String> warnings();
 }

@@ -19,27 +19,31 @@ import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From what a caller wrote to values of the domain. Everything that is wrong is a {@code ProblemException} with reason
- * INVALID_FIELD and the field's name as {@code nexus.v1} spells it. Pure.
+ * Validates request fields and converts them to domain values. An invalid value throws a {@code ProblemException} with
+ * reason INVALID_FIELD and the field's name in {@code nexus.v1}. Stateless.
  */
 public final class RequestValidator {
     private static final byte[] NONE = {};
 
     private RequestValidator() {}
 
-    /** As it is kept. */
+    /** Validates a subscriber id and returns its stored form. */
     public static String subscriber(String id) {
         reject("subscriber_id", Ids.subscriberProblem(id));
         return Ids.subscriber(id);
     }
 
-    /** @param field {@code pool_id}, or {@code id} where the pool itself is meant */
+    /**
+     * Validates the id of a pool, a pool group or an ISP.
+     *
+     * @param field the request field to name in the error
+     */
     public static String pool(String field, String id) {
         reject(field, Ids.poolProblem(id));
         return id;
     }
 
-    /** Empty means the default space. */
+    /** Validates the name of an address space. An empty name selects the default space. */
     public static String space(String space) {
         if (space.isEmpty()) {
             return PoolSpec.DEFAULT_SPACE;
@@ -59,7 +63,7 @@ public final class RequestValidator {
         return identity;
     }
 
-    /** Null if there is none. */
+    /** Returns null if the id is empty. */
     static @Nullable String requestId(String id) {
         if (id.isEmpty()) {
             return null;
@@ -83,7 +87,7 @@ public final class RequestValidator {
             case ALLOC_TYPE_SESSION -> AllocType.SESSION;
             case ALLOC_TYPE_STICKY -> AllocType.STICKY;
             case ALLOC_TYPE_PERMANENT -> AllocType.PERMANENT;
-            case UNRECOGNIZED -> throw wrong("alloc_type", "is not a type that this version knows");
+            case UNRECOGNIZED -> throw wrong("alloc_type", "This version of Nexus does not know the allocation type.");
         };
     }
 
@@ -91,25 +95,25 @@ public final class RequestValidator {
         if (seconds < 0 || seconds > PoolRules.TTL_SECONDS_MAX) {
             throw wrong(
                     "ttl_seconds",
-                    "%d is not between 0 (the pool's default) and %d, ten years",
+                    "%d is out of range. Use 0 for the pool's default, or at most %d (ten years).",
                     seconds,
                     PoolRules.TTL_SECONDS_MAX);
         }
         if (seconds > 0 && type == AllocType.PERMANENT) {
-            throw wrong("ttl_seconds", "a permanent allocation has no lease time: leave one of the two out");
+            throw wrong("ttl_seconds", "A permanent allocation has no lease time. Omit the lease time or the type.");
         }
         return seconds;
     }
 
-    /** As the domain counts them; 0: any. */
+    /** Narrows an allocation generation to the range that the state machine uses. 0 matches any generation. */
     public static int generation(long generation) {
         if (generation < 0 || generation > Integer.MAX_VALUE) {
-            throw wrong("generation", "%s was never given to anybody", Long.toUnsignedString(generation));
+            throw wrong("generation", "No allocation can have generation %s.", Long.toUnsignedString(generation));
         }
         return (int) generation;
     }
 
-    /** Empty: none in particular. */
+    /** Validates a BNG id, which may be empty. */
     public static String gateway(String gateway) {
         reject("gateway_id", Ids.attachmentProblem(gateway, Attachment.GATEWAY_BYTES_MAX));
         return gateway;
@@ -121,31 +125,32 @@ public final class RequestValidator {
         return gateway.isEmpty() && circuit.isEmpty() ? Attachment.NONE : new Attachment(gateway, circuit);
     }
 
-    /** A length that is asked for; 0: any. */
+    /** Validates a prefix length hint. 0 means no hint. */
     public static int length(int length) {
         if (length < 0 || length > Family.IPV6.bits()) {
-            throw wrong("prefix_length", "must be between 1 and %d", Family.IPV6.bits());
+            throw wrong("prefix_length", "The prefix length must be between 1 and %d.", Family.IPV6.bits());
         }
         return length;
     }
 
-    /** Of a pool of addresses that are shorter than that. */
+    /** Rejects a prefix length that exceeds the address size of the pool. */
     public static void length(int length, PoolSpec pool) {
         int longest = pool.cidr().family().bits();
         if (length > longest) {
-            throw wrong("prefix_length", "%d is more than the %d bits that pool %s has", length, longest, pool.id());
+            throw wrong(
+                    "prefix_length", "%d exceeds the %d bits of an address in pool %s.", length, longest, pool.id());
         }
     }
 
-    /** How long an offer stands. */
+    /** Validates the lifetime of an offer, which must not name an allocation type. */
     public static long offerTtl(long seconds, @Nullable AllocType type) {
         if (type != null) {
-            throw wrong("alloc_type", "an offer has none: give it with the confirm");
+            throw wrong("alloc_type", "An offer has no allocation type. Send the type with the confirm request.");
         }
         return ttl(seconds, null);
     }
 
-    /** The unit of the pool that is meant; null if the text is empty. */
+    /** Returns the unit (address or delegated prefix) of the pool that the text names, or null if the text is empty. */
     public static @Nullable Prefix requested(String ip, PoolSpec pool) {
         if (ip.isEmpty()) {
             return null;
@@ -153,25 +158,25 @@ public final class RequestValidator {
         Prefix given = value("ip", AddressText.parseAddressOrPrefix(ip));
         if (!pool.contains(given)) {
             String kind = pool.range() == null ? "CIDR" : "range";
-            throw wrong("ip", "%s is not inside %s, the %s of pool %s", given, pool.addressesText(), kind, pool.id());
+            throw wrong("ip", "%s is not inside %s, the %s of pool %s.", given, pool.addressesText(), kind, pool.id());
         }
         int unit = pool.unitLength();
         boolean bare = ip.indexOf('/') < 0;
         Prefix masked = Prefix.masked(given.family(), given.hi(), given.lo(), Math.min(unit, given.length()));
         if (bare && (masked.hi() != given.hi() || masked.lo() != given.lo())) {
-            throw wrong("ip", "%s is not the start of a /%d: did you mean %s?", ip, unit, masked);
+            throw wrong("ip", "%s is not the start of a /%d. Did you mean %s?", ip, unit, masked);
         }
         if (!bare && given.length() != unit) {
-            throw wrong("ip", "%s is a /%d, but pool %s hands out /%d", given, given.length(), pool.id(), unit);
+            throw wrong("ip", "%s is a /%d, but pool %s allocates /%d.", given, given.length(), pool.id(), unit);
         }
         return masked;
     }
 
-    /** The unit of the pool that is meant, which must be given. */
+    /** Like {@link #requested}, but the text must not be empty. */
     public static Prefix unit(String ip, PoolSpec pool) {
         Prefix unit = requested(ip, pool);
         if (unit == null) {
-            throw wrong("ip", "is missing");
+            throw wrong("ip", "An address or prefix is required.");
         }
         return unit;
     }
@@ -181,7 +186,7 @@ public final class RequestValidator {
         boolean byMac = !request.mac().isEmpty();
         boolean byDuid = !request.duid().isEmpty();
         if ((bySubscriber ? 1 : 0) + (byMac ? 1 : 0) + (byDuid ? 1 : 0) != 1) {
-            throw wrong("subscriber_id", "give exactly one of subscriber_id, mac and duid");
+            throw wrong("subscriber_id", "Specify exactly one of subscriber_id, mac and duid.");
         }
         if (byDuid) {
             return Claimant.duid(duid(request.duid()), request.iaid());
@@ -189,16 +194,19 @@ public final class RequestValidator {
         return byMac ? Claimant.mac(mac(request.mac())) : Claimant.subscriber(subscriber(request.subscriber()));
     }
 
-    /** An address or prefix of no particular pool. */
+    /** Parses an address or prefix without checking it against a pool. */
     public static Prefix address(String ip) {
         return value("ip", AddressText.parseAddressOrPrefix(ip));
     }
 
-    /** Of a prefix that several subscribers of the pool may have a part of: nobody has it, and that denies nothing. */
+    /**
+     * Returns the error for a lookup of a prefix that spans several units. A "not found" would be misleading, because
+     * several subscribers may hold parts of the prefix.
+     */
     public static ProblemException tooWide(Prefix asked, PoolSpec pool) {
         return Problem.field(
                         "ip",
-                        "%s is wider than the /%d that pool %s gives to one subscriber: ask for one of those",
+                        "%s is wider than the /%d that pool %s allocates to one subscriber. Query a single allocation.",
                         asked,
                         pool.unitLength(),
                         pool.id())
@@ -207,7 +215,7 @@ public final class RequestValidator {
 
     public static HistoryQuery past(Requests.Past past) {
         if (past.fromMillis() < 0 || past.toMillis() <= past.fromMillis()) {
-            throw wrong("to_ms", "the time span ends before it begins");
+            throw wrong("to_ms", "The time range must end after it starts, and must not start before 1970.");
         }
         return new HistoryQuery(space(past.space()), address(past.ip()), past.fromMillis(), past.toMillis());
     }
@@ -216,10 +224,12 @@ public final class RequestValidator {
         Token token = null;
         if (!freshness.token().isEmpty()) {
             token = Token.decode(freshness.token())
-                    .orElseThrow(() -> wrong("token", "%s is not a token of Nexus", quoted(freshness.token())));
+                    .orElseThrow(
+                            () -> wrong("token", "%s is not a valid consistency token.", quoted(freshness.token())));
         }
         if (freshness.maxStalenessMillis() < 0) {
-            throw wrong("max_staleness_ms", "%d is negative", freshness.maxStalenessMillis());
+            throw wrong(
+                    "max_staleness_ms", "The value must not be negative, but is %d.", freshness.maxStalenessMillis());
         }
         return new ReadConsistency(token, freshness.maxStalenessMillis(), freshness.owner());
     }
@@ -239,7 +249,7 @@ public final class RequestValidator {
         return Problem.field(field, format, args).exception();
     }
 
-    /** A caller's text as a message may repeat it. */
+    /** Truncates and sanitizes a caller's text for use in an error message. */
     private static String quoted(String text) {
         String shown = text.length() > 64 ? text.substring(0, 64) + "..." : text;
         return "'" + shown.replaceAll("[^\\x20-\\x7e]", "?") + "'";

@@ -9,24 +9,27 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What callers ask for, as they wrote it and not yet checked; the same for every protocol. A text that is missing is
- * empty. {@link RequestValidator} turns them into values of the domain.
+ * Unvalidated pool, reservation and read requests, shared by gRPC and HTTP. A missing text is empty.
+ * {@link RequestValidator} and the services convert them to domain values.
+ *
+ * <p>{@link Idempotency#once} hashes the {@code toString} of {@link NewPool}, {@link Terms} and {@link PoolOptions}. If
+ * these records or their components are renamed, nodes of different versions no longer recognise each other's retries.
  */
 public final class Requests {
     private Requests() {}
 
     /**
-     * An address or prefix that only one gets; exactly one of subscriber, mac and duid says who.
+     * Reserves an address or prefix for one claimant, named by exactly one of subscriber, MAC address and DUID.
      *
-     * @param iaid together with the duid
+     * @param iaid applies only together with the DUID
      */
     public record Reserve(String poolId, String ip, String subscriber, String mac, String duid, int iaid) {}
 
     /**
-     * A pool to be.
+     * The definition of a pool.
      *
-     * @param prefixLength 0: not given
-     * @param replicas 0: the cluster's number; 1: on one node alone
+     * @param prefixLength 0 if not specified
+     * @param replicas 0 for the cluster's replication factor; 1 for a single-replica pool
      */
     public record NewPool(
             String id,
@@ -41,7 +44,7 @@ public final class Requests {
             Terms terms,
             long replicas,
             PoolOptions options) {
-        /** With the default options. */
+        /** Uses the default options. */
         public NewPool(
                 String id,
                 String cidr,
@@ -69,7 +72,7 @@ public final class Requests {
                     PoolOptions.DEFAULT);
         }
 
-        /** With the default terms and replicas. */
+        /** Uses the default options, lease policy and replication factor. */
         public NewPool(
                 String id,
                 String cidr,
@@ -139,10 +142,10 @@ public final class Requests {
     }
 
     /**
-     * A change of a pool.
+     * An update of a pool.
      *
-     * @param body with the new values of those fields; its id says which pool
-     * @param fields names as {@code nexus.v1.PoolSpec} spells them; all others stay as they are
+     * @param body the pool's id and the new values
+     * @param fields the fields to change, by their names in {@code nexus.v1.PoolSpec}; all others keep their values
      */
     public record PoolChange(NewPool body, Set<String> fields) {
         public PoolChange {
@@ -150,7 +153,7 @@ public final class Requests {
         }
     }
 
-    /** A pool's terms as far as they are given; null: the default. */
+    /** The lease policy of a pool. A null component selects the default. */
     public record Terms(
             @Nullable AllocPolicy policy,
             @Nullable HoldPolicy holdPolicy,
@@ -168,18 +171,19 @@ public final class Requests {
     }
 
     /**
-     * Who had an address at some moment of a time span.
+     * Queries the holders of an address during a time range.
      *
-     * @param space empty: the default space
-     * @param toMillis a moment of the span is before it
+     * @param space empty for the default space
+     * @param toMillis the exclusive end of the range
      */
     public record Past(String ip, String space, long fromMillis, long toMillis) {}
 
     /**
-     * What an answer must be at least as fresh as.
+     * The consistency that a read requires.
      *
-     * @param token empty: no particular write
-     * @param maxStalenessMillis 0: no bound
+     * @param token the consistency token of a write that the read must reflect; empty for none
+     * @param maxStalenessMillis 0 for no bound
+     * @param owner true for a linearizable read
      */
     public record Freshness(String token, long maxStalenessMillis, boolean owner) {
         public static final Freshness ANY = new Freshness("", 0, false);

@@ -1,4 +1,6 @@
-/** Request types, validation and idempotency that all services share. Services are independent of gRPC and HTTP. */
+/**
+ * Request types, validation and idempotency that all services share. Services do not depend on the gRPC or HTTP server.
+ */
 @NullMarked
 package io.nexus.api.service;
 

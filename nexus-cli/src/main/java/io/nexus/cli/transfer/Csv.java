@@ -7,7 +7,10 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads comma-separated values as RFC 4180 has them: quotes around commas, quotes and line breaks, quotes doubled. */
+/**
+ * Reads CSV (RFC 4180). A quoted value may contain commas, line breaks and doubled quotes. The reader also reports
+ * which values were quoted, which the import needs to undo the escaping of spreadsheet formulas.
+ */
 public final class Csv {
     private static final char QUOTE = '"';
 
@@ -19,14 +22,14 @@ public final class Csv {
         this.in = in;
     }
 
-    /** In which line what was read last begins, from 1. */
+    /** The line number, from 1, at which the last record began. */
     private long start;
 
     public long line() {
         return start;
     }
 
-    /** The next record; null at the end. Empty lines are passed over. */
+    /** Returns the next record, or null at the end of the input. Blank lines are skipped. */
     public @Nullable List<String> next() throws IOException {
         String text = nextLine();
         while (text != null && text.isBlank()) {
@@ -39,7 +42,7 @@ public final class Csv {
         return record(text);
     }
 
-    /** Whether this value of the record that was read last stood in quotes. */
+    /** Returns true if this column of the last record was quoted. */
     boolean wasQuoted(int column) {
         return quotedColumns.get(column);
     }

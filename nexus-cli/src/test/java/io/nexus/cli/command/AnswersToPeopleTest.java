@@ -82,7 +82,7 @@ final class AnswersToPeopleTest {
             words.set(words.size() - 1, "nonsense");
             assertThat(run(ExitCode.USAGE, words.toArray(new String[0])))
                     .as(command)
-                    .contains("'nonsense' is not a token of Nexus");
+                    .contains("'nonsense' is not a valid consistency token");
             words.set(words.size() - 1, "");
             assertThat(run(ExitCode.USAGE, words.toArray(new String[0])))
                     .as(command)

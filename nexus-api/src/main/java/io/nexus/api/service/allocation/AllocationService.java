@@ -43,16 +43,26 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocate, offer and confirm, renew, release and decline. Thread-safe, never blocks; futures fail with {@link ProblemException} and complete on a
- * thread of the router or an event loop. Deadlines are of {@link System#nanoTime}.
+ * Allocates, offers, confirms, renews, releases and declines addresses for all transports.
+ *
+ * <p>Each call validates its request message, resolves the stored spelling of the subscriber id, and finds out whether
+ * the pool id names a pool or a pool group. It then submits one command to the pool's segment, or delegates to
+ * {@link PoolGroupAllocator} or {@link PoolGroupCalls}. Command ids derive from the caller's spelling of the subscriber
+ * id, because a retry may resolve to another stored spelling.
+ *
+ * <p>Thread-safe; never blocks. Futures fail with {@link ProblemException}, and complete on a router thread or an event
+ * loop. Deadlines are {@link System#nanoTime} values.
  */
 public final class AllocationService {
-    /** Stands for all pools that this node does not know: ids that callers make up must not fill the labels. */
+    /** The metric label for every unknown pool id, so that callers cannot create unlimited label values. */
     private static final String UNKNOWN_POOL = "_unknown";
 
     private static final ReadConsistency OWNERS = new ReadConsistency(null, 0, true);
 
-    /** The last one: the first attempt of this request was about an earlier allocation. */
+    /**
+     * Rejections that mean the allocation no longer exists. REQUEST_ID_REUSED means that the first attempt of the
+     * request acted on an earlier allocation.
+     */
     private static final Set<Reason> GONE =
             Set.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED, Reason.REQUEST_ID_REUSED);
 
@@ -84,17 +94,17 @@ public final class AllocationService {
         this.lineLeases = new LineLeaseService(groupAccess, meters, this::measure);
     }
 
-    /** The leases of RADIUS logins. */
+    /** Returns the service for the leases of RADIUS logins. */
     public LineLeaseService lineLeases() {
         return lineLeases;
     }
 
-    /** What an allocate would be answered. */
+    /** Returns the service that predicts the result of an allocate. */
     public DryRunService outlooks() {
         return outlooks;
     }
 
-    /** What the service is built on. */
+    /** The components that the service uses. */
     public record Ports(
             PoolResolver poolResolver,
 
@@ -105,9 +115,9 @@ public final class AllocationService {
             Meters meters) {}
 
     /**
-     * What an allocate gave.
+     * The result of an allocate or an offer.
      *
-     * @param created false: the identity held it already
+     * @param created false if the identity already held the address
      */
     public record Granted(AllocationView holding, boolean created, Token token) {
         static Granted of(PoolCommands.Done done) {
@@ -119,6 +129,7 @@ public final class AllocationService {
         }
     }
 
+    /** The result of a confirm or a renewal. */
     public record Renewed(AllocationView holding, Token token) {
         private Renewed requestedAs(String subscriber) {
             return new Renewed(holding.requestedAs(subscriber), token);
@@ -126,9 +137,9 @@ public final class AllocationService {
     }
 
     /**
-     * What a release freed.
+     * The result of a release or a decline.
      *
-     * @param token null if the allocations were of several segments: a token is of one
+     * @param token null unless exactly one command was applied, because a consistency token covers one segment
      */
     public record Released(
             List<AllocationView> holdings, @Nullable Token token) {
@@ -236,11 +247,11 @@ public final class AllocationService {
     }
 
     /**
-     * Renews everything that the subscriber holds, under whatever DUID, by the word of the owners. NO_SUCH_ALLOCATION if
-     * that is nothing.
+     * Renews all allocations of a subscriber, under any DUID, as found by a linearizable read. Fails with
+     * NO_SUCH_ALLOCATION if there are none.
      *
-     * @param poolId only in this pool; null: in all
-     * @return IPv4 before IPv6, newest first
+     * @param poolId limits the call to one pool or pool group; null for all pools
+     * @return the renewed allocations, IPv4 before IPv6 and newest first
      */
     public CompletableFuture<List<Renewed>> renewAll(
             String subscriber, @Nullable String poolId, long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
@@ -262,10 +273,10 @@ public final class AllocationService {
     }
 
     /**
-     * Releases everything that the subscriber holds, under whatever DUID, by the word of the owners. NO_SUCH_ALLOCATION
-     * if that is nothing; OUTCOME_UNKNOWN once a part is released and another is not.
+     * Releases all allocations of a subscriber, under any DUID, as found by a linearizable read. Fails with
+     * NO_SUCH_ALLOCATION if there are none, and with OUTCOME_UNKNOWN if only some were released.
      *
-     * @param poolId only in this pool; null: in all
+     * @param poolId limits the call to one pool or pool group; null for all pools
      */
     public CompletableFuture<Released> releaseAll(
             String subscriber, @Nullable String poolId, Idempotency idempotency, long deadlineNanos) {
@@ -289,9 +300,10 @@ public final class AllocationService {
     }
 
     /**
-     * Of a group what is only offered may not be what its owner sits on.
+     * Leaves out offers in the pools of a pool group, unless the request names the pool itself. Such an offer may not
+     * be the subscriber's binding, so it must not be renewed.
      *
-     * @param poolId that was asked for; null: none
+     * @param poolId the id in the request; null for all pools
      */
     private List<Allocation> confirmed(List<Allocation> allocations, @Nullable String poolId) {
         boolean isOnePool = poolId != null && poolResolver.localGroup(poolId) == null;
@@ -301,7 +313,7 @@ public final class AllocationService {
                 .toList();
     }
 
-    /** A retry gets only those allocations that its first attempt selected. */
+    /** Finds the allocations for a bulk call. A retry gets only those that its first attempt selected. */
     private CompletableFuture<List<Allocation>> held(
             String kind,
             String subscriber,
@@ -319,7 +331,7 @@ public final class AllocationService {
                         if (answer.allocations().isEmpty() || (pinned.isEmpty() && !selected.isEmpty())) {
                             throw Problem.of(
                                             Reason.NO_SUCH_ALLOCATION,
-                                            "subscriber %s holds nothing%s",
+                                            "Subscriber %s holds no allocation%s.",
                                             id,
                                             selected.isEmpty() ? "" : " that the first attempt found")
                                     .exception();
@@ -341,7 +353,7 @@ public final class AllocationService {
         return all;
     }
 
-    /** Empty if it was released, or released and allocated again, by somebody else in the meantime. */
+    /** Maps the failure to an empty result if another request has released the allocation since the lookup. */
     private static CompletableFuture<Optional<PoolCommands.Done>> orGone(CompletableFuture<PoolCommands.Done> part) {
         return part.thenApply(Optional::of).exceptionally(thrown -> {
             Problem problem = Problems.of(thrown);

@@ -34,16 +34,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets claims of seats that are gone: that of a group that was deleted, and that of something which has ended, once
- * its owner has no right to it any more and requests about it are not remembered. On the node that owns the claim's
- * segment, a little at a time. Forgetting compares, so it never drops a claim that has changed; and a claim that stays
- * too long costs a row and one more step. One thread of its own; blocks on disk.
+ * Deletes obsolete claims. A claim is the row in a pool group's home segment that binds a holder to an allocation in
+ * another segment. It is obsolete if its pool group was deleted. It is also obsolete if its allocation has ended, the
+ * address is no longer on hold for the holder, and the deduplication window has passed.
+ *
+ * <p>The leader of each segment scans a slice of the claims per round. The delete is a compare-and-set, so it never
+ * drops a claim that has changed. A claim that stays too long only costs a row, and one more command in the holder's
+ * next allocate. Runs on its own thread, which blocks on disk.
  */
 public final class BindingSweeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BindingSweeper.class);
     private static final long PAUSE_SECONDS = 10;
     static final int ROWS_PER_SLICE = 512;
-    /** As long as commands are remembered. */
+    /** How long a claim outlives its allocation. This is as long as the state machine remembers commands. */
     static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final int GONE_MAX = 100_000;
@@ -74,7 +77,11 @@ public final class BindingSweeper implements AutoCloseable {
         this.selfId = selfId;
     }
 
-    /** @param segments number of segments, without the meta group */
+    /**
+     * Starts the periodic sweep.
+     *
+     * @param segments the number of segments, without the meta group
+     */
     public void start(int segments) {
         ScheduledFuture<?> unused = thread.scheduleWithFixedDelay(
                 () -> {
@@ -93,11 +100,11 @@ public final class BindingSweeper implements AutoCloseable {
                 slice(segment, System.nanoTime());
             }
         } catch (RuntimeException e) {
-            LOG.atWarn().addKeyValue("segment", segment).setCause(e).log("claims of seats were not looked through");
+            LOG.atWarn().addKeyValue("segment", segment).setCause(e).log("Failed to scan pool group claims");
         }
     }
 
-    /** Looks at some claims of the segment, and goes on from there the next time. */
+    /** Scans the next slice of the segment's claims, and starts over after the last one. */
     void slice(int segment, long nowNanos) {
         byte[][] last = {START};
         int[] seen = {0};
@@ -120,7 +127,7 @@ public final class BindingSweeper implements AutoCloseable {
                 return;
             }
             if (goneSince.size() >= GONE_MAX) {
-                goneSince.clear(); // they wait once more
+                goneSince.clear(); // bounds memory; the retention time restarts for these claims
             }
             Long since = goneSince.putIfAbsent(name, nowNanos);
             if (since == null || nowNanos - since < KEEP_NANOS) {
@@ -135,12 +142,12 @@ public final class BindingSweeper implements AutoCloseable {
                     if (thrown != null) {
                         LOG.atDebug()
                                 .addKeyValue("segment", segment)
-                                .log("a claim was not forgotten: the next round will");
+                                .log("Failed to delete a pool group claim; a later sweep will retry");
                     }
                 });
     }
 
-    /** True if this node has seen that it ended, and that nobody has a right to it. */
+    /** Returns true if the local replica shows that the allocation has ended and is not on hold for its holder. */
     private boolean isGone(Allocation claimed) {
         PoolEntry pool = directory.byInstance(claimed.instance());
         if (pool == null) {

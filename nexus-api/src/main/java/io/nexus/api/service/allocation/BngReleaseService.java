@@ -28,11 +28,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Releases everything that was given through a gateway: one command in the log of each pool, so it is atomic in each
- * pool and not over several. Thread-safe, never blocks; futures fail with a {@code ProblemException}.
+ * Releases the allocations that were made through one BNG. A full release is one command per pool, so it is atomic
+ * within a pool but not across pools. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
 public final class BngReleaseService {
-    /** In one segment. */
+    /** The number of pools that one call releases concurrently in a segment, or in a pool group. */
     private static final int UNDER_WAY_MAX = 16;
 
     private final TargetPins pins;
@@ -49,14 +49,18 @@ public final class BngReleaseService {
         this.ids = ids;
     }
 
-    /** What was released in one pool. */
+    /** The number of allocations released in one pool. */
     public record PoolRelease(String poolId, long released, Token token) {
         private PoolRelease after(PoolRelease before) {
             return new PoolRelease(poolId, before.released + released, token);
         }
     }
 
-    /** @param pools those where something was released */
+    /**
+     * The result of a call.
+     *
+     * @param pools the pools in which at least one allocation was released
+     */
     public record Released(List<PoolRelease> pools) {
         public long total() {
             return pools.stream().mapToLong(PoolRelease::released).sum();
@@ -64,11 +68,11 @@ public final class BngReleaseService {
     }
 
     /**
-     * Releases in one pool, in those of a group, or in all that this node knows. Where it fails after some pools, the same request with the same
-     * id does the rest.
+     * Releases the BNG's allocations in a pool, a pool group, or all pools that this node knows. If the call fails
+     * after some pools, a retry with the same request id releases the rest.
      *
-     * @param poolId or a group's; empty: in all pools
-     * @param requestId empty: none
+     * @param poolId the id of a pool or a pool group; empty for all pools
+     * @param requestId empty for none
      */
     public CompletableFuture<Released> release(String gateway, String poolId, String requestId, long deadlineNanos) {
         return release(gateway, poolId, requestId, 0, deadlineNanos);
@@ -109,11 +113,10 @@ public final class BngReleaseService {
     }
 
     /**
-     * Releases in all pools that this node knows the leases that were not used through the gateway since it restarted.
-     * Repeated, also much later, it ends nothing that began since; where it fails after some pools, a repetition does the
-     * rest.
+     * Releases, in all pools that this node knows, the leases that the BNG has not used since it restarted. A retry,
+     * however late, ends no lease that began after the restart, and completes a call that failed after some pools.
      *
-     * @param restartedMillis when, by the clock of the cluster; more than 0
+     * @param restartedMillis the time of the restart by the cluster's clock; must be positive
      */
     public CompletableFuture<Released> releaseIdle(String gateway, long restartedMillis, long deadlineNanos) {
         return guarded(() -> {
@@ -124,7 +127,7 @@ public final class BngReleaseService {
 
     private static void requireGateway(String gateway) {
         if (gateway.isEmpty()) {
-            throw Problem.field("gateway_id", "is missing").exception();
+            throw Problem.field("gateway_id", "A BNG id is required.").exception();
         }
         RequestValidator.gateway(gateway);
     }
@@ -139,7 +142,7 @@ public final class BngReleaseService {
     private final class Call {
         private final String gateway;
         private final Idempotency idempotency;
-        private final long idleSinceMillis; // 0: everything
+        private final long idleSinceMillis; // 0 releases all allocations
         private final long deadlineNanos;
 
         Call(String gateway, Idempotency idempotency, long idleSinceMillis, long deadlineNanos) {
@@ -163,7 +166,7 @@ public final class BngReleaseService {
                     .thenApply(done -> new PoolRelease(poolId, done.outcome().count(), done.token()));
         }
 
-        /** Part after part, so that no other request waits long behind one. */
+        /** Releases idle leases in chunks, one command each, so that other requests are not delayed for long. */
         private CompletableFuture<PoolRelease> idleIn(String poolId, long fromUnit) {
             Function<PoolEntry, Command> part =
                     pool -> new ReleaseGateway(pool.instance(), gateway, idleSinceMillis, fromUnit);
@@ -176,7 +179,7 @@ public final class BngReleaseService {
             });
         }
 
-        /** Each segment for itself: one without an owner holds up no other. */
+        /** Processes the segments independently, so that a segment without a leader delays no other. */
         CompletableFuture<Released> inAll(long instanceMax) {
             Map<Integer, List<String>> bySegment = directory.all().stream()
                     .filter(pool -> pool.instance() <= instanceMax)
@@ -188,7 +191,7 @@ public final class BngReleaseService {
                     .thenApply(BngReleaseService::released);
         }
 
-        /** Some pools at a time, the others after them, also where some of them fail. */
+        /** Processes the pools in batches. A failure in one batch does not stop the later ones. */
         CompletableFuture<List<PoolRelease>> inSome(List<String> poolIds) {
             int some = Math.min(poolIds.size(), UNDER_WAY_MAX);
             CompletableFuture<List<PoolRelease>> first = together(
@@ -201,14 +204,14 @@ public final class BngReleaseService {
             return together(List.of(first, others));
         }
 
-        /** Fails if any of them does, but not before all are done. */
+        /** Waits for all futures, and then fails if any of them failed. */
         private static CompletableFuture<List<PoolRelease>> together(List<CompletableFuture<List<PoolRelease>>> all) {
             return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                     .thenApply(done ->
                             all.stream().flatMap(one -> one.join().stream()).toList());
         }
 
-        /** A pool that is deleted meanwhile has nothing to release. */
+        /** Treats a pool that was deleted in the meantime as having nothing to release. */
         private CompletableFuture<List<PoolRelease>> inOneOfAll(String poolId) {
             return in(poolId).thenApply(one -> List.of(one)).exceptionally(thrown -> {
                 Problem problem = Problems.of(thrown);

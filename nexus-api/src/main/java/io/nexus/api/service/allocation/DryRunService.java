@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Says what an allocate would be answered now, by the word of the pools' owners and by the rules of the allocate itself,
- * and gives nothing. Thread-safe, never blocks; futures fail with {@code ProblemException}.
+ * Predicts the result of an allocate without allocating. The leader of each pool evaluates the request with the
+ * allocator's own rules. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
 public final class DryRunService {
-    /** What is wrong with the question is no answer to it. */
+    /** These errors fail the dry run itself. Any other error is reported as the predicted result. */
     private static final Set<Reason> MISTAKES = EnumSet.of(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL);
 
     private final PoolGroupAccess ports;
@@ -34,7 +34,7 @@ public final class DryRunService {
         this.ports = ports;
     }
 
-    /** One for each pool of a group, in the order in which an allocate asks them; of a pool one. */
+    /** Returns one result for a pool, or one for each pool of a pool group in the order that an allocate tries them. */
     public CompletableFuture<List<DryRunResult>> foresee(ExplainRequest request, long deadlineNanos) {
         return Futures.guarded(() -> {
             Identity given = RequestValidator.identity(

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the {@link SessionCommand}s of the RADIUS services, and reads the local rows that tell them where to propose.
- * Thread-safe, never blocks; futures fail with a {@code ProblemException}.
+ * Proposes the {@link SessionCommand}s of the RADIUS services, and reads the local rows that show which pools to
+ * propose them to. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
 public final class LineLeaseService {
     private static final Logger LOG = LoggerFactory.getLogger(LineLeaseService.class);
@@ -58,10 +58,10 @@ public final class LineLeaseService {
     }
 
     /**
-     * One lease of a login.
+     * A request for one lease of a login.
      *
-     * @param poolId of a pool or a pool group
-     * @param ip exactly this address; empty for any
+     * @param poolId the id of a pool or a pool group
+     * @param ip the requested address; empty for any
      */
     public record Request(String poolId, String ip, String mac, Attachment attachment, LoginAttempt attempt) {}
 
@@ -75,12 +75,12 @@ public final class LineLeaseService {
         return CommandIds.after(ports.ids().next());
     }
 
-    /** From this node's replica. */
+    /** Reads the subscriber's allocations and held addresses from the local replicas. */
     public CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
         return Futures.guarded(() -> ports.reader().unitsOf(subscriber));
     }
 
-    /** The pools that this node knows. */
+    /** Returns the pools that this node knows. */
     public PoolDirectory directory() {
         return ports.reader().directory();
     }
@@ -180,6 +180,6 @@ public final class LineLeaseService {
                 .addKeyValue("reporter", conflict.reporter().subscriber())
                 .addKeyValue("reporter_bng", conflict.reporter().bng())
                 .addKeyValue("reporter_session", conflict.reporter().sessionId())
-                .log("address conflict: accounting shows two sessions on one address");
+                .log("Address conflict: accounting shows two sessions on one address");
     }
 }

@@ -29,23 +29,26 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What calls to pool groups are made of: the group's home, its pools, and what this node knows. Thread-safe, never blocks. */
+/**
+ * The operations that all calls through a pool group share: resolving its pools, and reading or changing a binding in
+ * its home segment. A binding is the one allocation that a holder has in the pool group. Thread-safe; never blocks.
+ */
 public record PoolGroupAccess(
         PoolResolver poolResolver,
         PoolCommands commands,
         CommandRouter router,
         CommandIds ids,
         PoolGroupReader reader) {
-    /** Somebody else is at the same owner's seat, or the group changes: the next look will find it so. */
+    /** Limits how often a call restarts because a concurrent request changed the binding or the pool group. */
     static final int ROUNDS_MAX = 12;
 
     private static final Set<Reason> GONE =
             EnumSet.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED, Reason.POOL_SEALED, Reason.NO_SUCH_POOL);
 
     /**
-     * A group with its pools as they were found for one call.
+     * A pool group with its pools, as resolved for one call.
      *
-     * @param pools in the group's order
+     * @param pools in the pool group's order
      */
     public record Found(GroupEntry entry, List<PoolEntry> pools) {
         public Found {
@@ -56,7 +59,7 @@ public record PoolGroupAccess(
             return pool.segment() == entry.home();
         }
 
-        /** Null: the pool is not in the group, or not any more. */
+        /** Returns null if the pool is not a member of the pool group. */
         @Nullable
         PoolEntry pool(int instance) {
             for (PoolEntry pool : pools) {
@@ -68,11 +71,10 @@ public record PoolGroupAccess(
         }
 
         /**
-         * The pools that come into question, in the order in which they are asked; of a certain address only the one that
-         * has it.
+         * Returns the pools to try, in order. For a requested address, that is only the pool that contains it.
          *
-         * @param ip empty: any address
-         * @param length a wish; 0: none
+         * @param ip empty for any address
+         * @param length a prefix length hint; 0 for none
          */
         List<PoolEntry> candidates(String ip, int length) {
             if (ip.isEmpty()) {
@@ -82,7 +84,7 @@ public record PoolGroupAccess(
             List<PoolEntry> having =
                     pools.stream().filter(pool -> pool.spec().contains(address)).toList();
             if (having.isEmpty()) {
-                throw Problem.field("ip", "%s is in no pool of group %s", ip, entry.id())
+                throw Problem.field("ip", "%s is not in any pool of pool group %s.", ip, entry.id())
                         .exception();
             }
             return having;
@@ -107,24 +109,29 @@ public record PoolGroupAccess(
         return all.thenApply(list -> new Found(group, list));
     }
 
-    /** The group as it is now, by the word of the catalogue's owner. */
+    /** Resolves the pool group again, from the leader of the meta group. */
     CompletableFuture<Found> again(GroupEntry group, long deadlineNanos) {
         return poolResolver.fetchGroup(group.id(), deadlineNanos).thenCompose(now -> {
             if (now.isEmpty()) {
-                throw new Problem(Reason.NO_SUCH_POOL, "group " + group.id() + " is gone", "pool_id", null).exception();
+                throw new Problem(
+                                Reason.NO_SUCH_POOL, "Pool group " + group.id() + " has been deleted.", "pool_id", null)
+                        .exception();
             }
             return resolve(now.get(), deadlineNanos);
         });
     }
 
     /**
-     * A seat with the position at which it is in the state.
+     * The home segment's response about a binding.
      *
-     * @param isReplay the home gave this answer to an earlier attempt
+     * @param seat the bound allocation, if there is one
+     * @param isReplay true if the home segment repeats its response to an earlier attempt
      */
     public record Told(Optional<Allocation> seat, Token token, boolean isReplay) {}
 
-    /** Asks or tells the home; fails with POOL_CHANGED if the group is another by now. */
+    /**
+     * Submits a command to the home segment. Fails with POOL_CHANGED if that knows a later revision of the pool group.
+     */
     CompletableFuture<Told> home(Found group, long commandId, Command command, long deadlineNanos) {
         return router.submit(group.entry.home(), commandId, command, deadlineNanos)
                 .thenApply(decided -> {
@@ -133,24 +140,28 @@ public record PoolGroupAccess(
                 });
     }
 
-    /** The seat by the word of the home. */
+    /** Reads the binding from the home segment. */
     CompletableFuture<Told> seat(Found group, Identity owner, long deadlineNanos) {
         return home(group, ids.next(), new ClaimSeat(group.view(), owner, null, null, false), deadlineNanos);
     }
 
-    /** The same, and whoever repeats the command is told of the same seat. */
+    /** Reads the binding from the home segment, which gives the same response to every retry of the command id. */
     CompletableFuture<Told> seatOnce(
             Found group, Identity owner, long commandId, Idempotency idempotency, long deadlineNanos) {
         Command question = idempotency.once(router, new ClaimSeat(group.view(), owner, null, null, true));
         return home(group, commandId, question, deadlineNanos);
     }
 
+    /**
+     * Replaces the holder's claim if it is still {@code expected}, and returns the resulting binding. Null stands for
+     * no claim.
+     */
     public CompletableFuture<Told> claim(
             Found group, Identity owner, @Nullable Holding expected, @Nullable Allocation next, long deadlineNanos) {
         return home(group, ids.next(), new ClaimSeat(group.view(), owner, expected, next, false), deadlineNanos);
     }
 
-    /** True if what was meant has ended, or its pool has. */
+    /** Returns true if the error means that the allocation has ended or its pool was deleted. */
     static boolean isGone(Problem problem) {
         return GONE.contains(problem.reason());
     }

@@ -28,20 +28,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One allocate or offer on its way through a pool group. Its steps are in {@code nexus-api/DESIGN.md}, why they are sound
- * in {@code nexus-statemachine/DESIGN.md}; each may be repeated, by this walk or by another one of the same owner. One
- * walk has one step under way at a time.
+ * Runs one allocate or offer through a pool group, so that the holder ends up with one address although the pools may
+ * lie in several segments. The log of the pool group's home segment decides which allocation is the holder's binding.
  *
- * <p>A walk with a request id pins its allocation. It sends {@code KeepSeat} only for an allocation that the home has named
- * under the same command id, and both segments remember their answers. If that allocation turns out to be gone, the walk
- * goes on under the next id ({@link CommandIds#after}). A retry follows the same ids to the first answer.
+ * <ol>
+ *   <li>The local replica suggests where the holder may already have an allocation. It is only a hint.
+ *   <li>In a pool of the home segment, one {@code TakeSeat} command returns the existing binding or allocates.
+ *   <li>In any other pool, the allocator obtains a short-lived offer, claims it in the home segment with a
+ *       compare-and-set, and confirms it with {@code KeepSeat}. It withdraws an offer whose claim lost.
+ * </ol>
+ *
+ * <p>Only a claimed generation is ever confirmed, and a claim is replaced only after its allocation has ended or its
+ * pool has left the pool group. Every step may therefore be repeated, also by a concurrent request of the same holder.
+ * An instance has one command in flight at a time, so its fields need no lock.
+ *
+ * <p>A request with a request id pins its allocation. It sends {@code KeepSeat} only for an allocation that the home
+ * segment has named under the same command id, and both segments remember their responses. If that allocation has
+ * ended, the allocator continues under the next id ({@link CommandIds#after}). A retry follows the same ids to the
+ * first response.
  */
 final class PoolGroupAllocator {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
     private static final Set<Reason> NEXT =
             EnumSet.of(Reason.POOL_EXHAUSTED, Reason.POOL_DRAINING, Reason.POOL_SEALED, Reason.NO_SUCH_POOL);
 
-    /** What the first attempt did with the claim that the home named. */
+    /** These two values record what the first attempt did with the claim that the home segment named. */
     private static final long USED = 0;
 
     private static final long SKIPPED = 1;
@@ -51,20 +62,20 @@ final class PoolGroupAllocator {
     private final long deadlineNanos;
     private Found group;
     private List<PoolEntry> pools;
-    /** Where the walk over the pools begins; it goes round. */
+    /** The index of the first pool to try. The search wraps around. */
     private int first;
 
     private int rounds;
     private boolean homeAsked;
     private boolean triedRights;
-    /** It was given something that it did not have, though that may not have become its seat. */
+    /** True if this call created an allocation, even if that did not become the binding. */
     private boolean isNew;
 
     private boolean onlyDraining = true;
 
     private final boolean pins;
     private long commandId;
-    /** The allocation in another segment that the home has named under the current command id. */
+    /** The allocation in another segment that the home segment has named under the current command id. */
     private SeatCommand.@Nullable Holding pinned;
 
     private PoolGroupAllocator(
@@ -92,7 +103,7 @@ final class PoolGroupAllocator {
         first = 0;
     }
 
-    /* --------------- what there is already --------------- */
+    /* Existing allocations */
 
     private CompletableFuture<Granted> look() {
         rounds++;
@@ -100,7 +111,7 @@ final class PoolGroupAllocator {
             return CompletableFuture.failedFuture(Problem.retry(
                             Reason.OVERLOADED,
                             RETRY_AFTER,
-                            "others change what %s has in group %s at the same time: try again",
+                            "Concurrent requests keep changing the allocation of subscriber %s in pool group %s. Try again.",
                             spec.holder().subscriber(),
                             group.entry().id())
                     .exception());
@@ -108,6 +119,7 @@ final class PoolGroupAllocator {
         return ports.reader().known(group.entry(), spec.holder()).thenCompose(this::begin);
     }
 
+    /** A pinning request first asks the home segment if the local hints point to another segment. */
     private CompletableFuture<Granted> begin(PoolGroupReader.Known known) {
         boolean isElsewhere = known.claimed() != null
                 || known.held().stream().anyMatch(held -> !isInHome(held))
@@ -126,7 +138,7 @@ final class PoolGroupAllocator {
                             || !TargetPins.maySkip(spec.idempotency(), problem)) {
                         return changed(problem);
                     }
-                    pinned = SeatCommand.Holding.of(claimed); // a claimed address is kept without the home
+                    pinned = SeatCommand.Holding.of(claimed); // a known claim can be confirmed without the home segment
                     return keep(claimed);
                 });
     }
@@ -136,6 +148,9 @@ final class PoolGroupAllocator {
         return pool != null && group.isHome(pool);
     }
 
+    /**
+     * Tries the local hints in order: a claim, an allocation in the home segment, one elsewhere, an address on hold.
+     */
     private CompletableFuture<Granted> follow(PoolGroupReader.Known known) {
         Allocation claimed = known.claimed();
         if (claimed != null && group.pool(claimed.instance()) != null) {
@@ -168,7 +183,7 @@ final class PoolGroupAllocator {
         return done.outcome().allocations().get(0);
     }
 
-    /** What is this node's word only: the pool itself says whether there is something to come back to. */
+    /** Asks a pool for the address that it holds for the subscriber. The local replica may be wrong about the hold. */
     private CompletableFuture<Granted> comeBack(PoolEntry pool) {
         return Futures.either(
                 ports.commands()
@@ -183,9 +198,12 @@ final class PoolGroupAllocator {
                 problem -> PoolGroupAccess.isGone(problem) ? next(0) : failed(problem));
     }
 
-    /* --------------- a seat in another segment --------------- */
+    /* Bindings outside the home segment */
 
-    /** The claimed seat goes on, if it is still there; else what its owner may come back to is offered. */
+    /**
+     * Confirms the claimed allocation. If that has ended, the pool offers the address that it holds for the subscriber,
+     * if any.
+     */
     private CompletableFuture<Granted> keep(Allocation seat) {
         PoolEntry pool = group.pool(seat.instance());
         if (pins && !SeatCommand.Holding.of(seat).equals(pinned)) {
@@ -211,14 +229,18 @@ final class PoolGroupAllocator {
                 problem -> PoolGroupAccess.isGone(problem) ? drop(seat) : failed(problem));
     }
 
-    /** @param subject keeps the receipt for one allocation from answering a command about another */
+    /**
+     * Adds deduplication to a command.
+     *
+     * @param subject keeps the receipt for one allocation from answering a command about another
+     */
     private Command wrap(Command command, Object... subject) {
         return pins
                 ? spec.idempotency().once(ports.router(), command, subject)
                 : spec.idempotency().withAge(ports.router(), command);
     }
 
-    /** The pinned allocation is gone, and this step had no effect. */
+    /** Moves on to the next command id, because the pinned allocation has ended and the step had no effect. */
     private void unpin() {
         if (pins) {
             commandId = CommandIds.after(commandId);
@@ -240,7 +262,7 @@ final class PoolGroupAllocator {
         if (requested != null && !now.prefix().contains(requested)) {
             return CompletableFuture.failedFuture(Problem.of(
                             Reason.ADDRESS_TAKEN,
-                            "%s holds %s in pool %s already: release it to get another",
+                            "Subscriber %s already holds %s in pool %s. Release that address before you request another.",
                             spec.holder().subscriber(),
                             now.prefix(),
                             now.poolId())
@@ -250,7 +272,7 @@ final class PoolGroupAllocator {
                 new Granted(new AllocationView(now, done.pool()), isNew, done.token()));
     }
 
-    /** The claim is of something that has ended, or is not of the group any more. */
+    /** Removes a claim whose allocation has ended, or whose pool has left the pool group. */
     private CompletableFuture<Granted> drop(Allocation seat) {
         unpin();
         return Futures.either(
@@ -259,12 +281,13 @@ final class PoolGroupAllocator {
                 this::changed);
     }
 
+    /** Claims an allocation in the home segment, and then confirms whichever allocation is the binding. */
     private CompletableFuture<Granted> claim(SeatCommand.@Nullable Holding expected, Allocation given) {
         return Futures.either(
                 ports.claim(group, spec.holder(), expected, given, deadlineNanos),
                 told -> {
                     if (told.seat().isEmpty()) {
-                        return look(); // what was expected is gone meanwhile
+                        return look(); // the expected claim was removed concurrently
                     }
                     Allocation seat = told.seat().get();
                     return SeatCommand.Holding.of(seat).equals(SeatCommand.Holding.of(given))
@@ -274,7 +297,7 @@ final class PoolGroupAllocator {
                 this::changed);
     }
 
-    /** Not before its time is over if that cannot be told now. */
+    /** Withdraws an offer whose claim lost. If that fails, the offer expires by itself. */
     private CompletableFuture<Boolean> leave(Allocation offered) {
         PoolEntry pool = group.pool(offered.instance());
         return pool == null
@@ -288,7 +311,7 @@ final class PoolGroupAllocator {
                         .handle((decided, thrown) -> thrown == null);
     }
 
-    /** The home says where the owner sits. */
+    /** Continues with the binding that the home segment returned. */
     private CompletableFuture<Granted> sits(Allocation seat) {
         rounds++;
         if (rounds > PoolGroupAccess.ROUNDS_MAX) {
@@ -298,7 +321,7 @@ final class PoolGroupAllocator {
         return pool != null && group.isHome(pool) ? from(pool) : keep(seat);
     }
 
-    /* --------------- something new --------------- */
+    /* New allocations */
 
     private CompletableFuture<Granted> from(PoolEntry pool) {
         first = Math.max(0, pools.indexOf(pool));
@@ -334,7 +357,7 @@ final class PoolGroupAllocator {
                 : told(new PoolGroupAccess.Told(Optional.of(seat), done.token(), done.isReplay()));
     }
 
-    /** Before anything is offered elsewhere: the home may know of a seat. */
+    /** Reads the binding from the home segment. This must precede any offer in another segment. */
     private CompletableFuture<Granted> askHome(PoolEntry pool, Supplier<CompletableFuture<Granted>> withoutSeat) {
         return Futures.either(
                 askSeat(pool, deadlineNanos),
@@ -342,25 +365,26 @@ final class PoolGroupAllocator {
                 problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION ? withoutSeat.get() : changed(problem));
     }
 
-    /** Fails with NO_SUCH_ALLOCATION if the home knows of no seat. */
+    /** Fails with NO_SUCH_ALLOCATION if the home segment has no binding for the holder. */
     private CompletableFuture<PoolGroupAccess.Told> askSeat(PoolEntry pool, long untilNanos) {
         homeAsked = true;
         return ports.home(group, commandId, wrap(spec.findBinding(group.view(), pool)), untilNanos);
     }
 
-    /** Goes on with the home's answer to a {@code TakeSeat}. */
+    /** Continues with the home segment's response to a {@code TakeSeat}. */
     private CompletableFuture<Granted> told(PoolGroupAccess.Told told) {
         Allocation seat = told.seat().orElseThrow();
         boolean isMember = group.pool(seat.instance()) != null;
         if (!pins || isInHome(seat) || (isMember && !told.isReplay())) {
             return accept(seat);
         }
-        // A claim in a pool outside the group is skipped without asking that pool, so the home records the skip.
-        // Otherwise a retry would use the claim once the pool is back in the group.
+        // A claim in a pool outside the pool group is skipped without asking that pool, so the home segment records the
+        // skip. Otherwise a retry would use the claim once the pool is back in the pool group.
         List<Long> decision = List.of(told.isReplay() ? USED : SKIPPED);
         return new TargetPins(ports.router())
                 .pin(group.entry().home(), CommandIds.after(~commandId), spec.idempotency(), decision, deadlineNanos)
-                .thenCompose(first -> first.get(0) == SKIPPED ? skip(seat, told.isReplay()) : reuse(seat, isMember));
+                .thenCompose(
+                        recorded -> recorded.get(0) == SKIPPED ? skip(seat, told.isReplay()) : reuse(seat, isMember));
     }
 
     private CompletableFuture<Granted> accept(Allocation seat) {
@@ -381,7 +405,8 @@ final class PoolGroupAllocator {
                 ? accept(seat)
                 : failed(Problem.of(
                         Reason.REQUEST_ID_REUSED,
-                        "request_id was used before for an allocation in pool %s, which has left group %s since",
+                        "This request_id was already used for an allocation in pool %s, which has since left pool"
+                                + " group %s. Use a new request_id.",
                         seat.poolId(),
                         group.entry().id()));
     }
@@ -391,7 +416,7 @@ final class PoolGroupAllocator {
                 ports.commands()
                         .submit(
                                 pool.spec().id(),
-                                ports.ids().next(), // nobody is answered with it before it is claimed
+                                ports.ids().next(), // a fresh id is safe: no caller sees an unclaimed offer
                                 spec::provisionalOffer,
                                 deadlineNanos),
                 done -> claim(null, given(done)),
@@ -410,18 +435,20 @@ final class PoolGroupAllocator {
         return onlyDraining
                 ? Problem.of(
                                 Reason.POOL_DRAINING,
-                                "all pools of group %s are being emptied",
+                                "All pools of pool group %s are draining. Add a pool, or stop draining one.",
                                 group.entry().id())
                         .exception()
                 : Problem.of(
                                 Reason.POOL_EXHAUSTED,
-                                "all %d pools of group %s are full",
+                                "All %d pools of pool group %s are full. Add or enlarge a pool, or release addresses.",
                                 pools.size(),
                                 group.entry().id())
                         .exception();
     }
 
-    /** This node's list of the group's pools was an older one than the home has heard of. */
+    /**
+     * Restarts with the current pool list if the home segment knows a later revision. Any other error fails the call.
+     */
     private CompletableFuture<Granted> changed(Problem problem) {
         if (problem.reason() != Reason.POOL_CHANGED) {
             return failed(problem);

@@ -22,9 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls about allocations where a pool group stands for the pool. What is not an allocate finds the owner's seat, by
- * this node's own store and else by the word of the group's home, and is about exactly that holding. Thread-safe, never
- * blocks.
+ * Confirms, renews, releases and declines through a pool group. Each call finds the holder's binding, in the local
+ * replica or else in the pool group's home segment, and acts on exactly that allocation. Thread-safe; never blocks.
  */
 final class PoolGroupCalls {
     private static final byte[] NO_MAC = {};
@@ -35,9 +34,13 @@ final class PoolGroupCalls {
         this.ports = ports;
     }
 
-    /** What is to be done with the holding that is the owner's seat. */
+    /** Builds the command for the bound allocation. */
     private interface Deed {
-        /** @param isHome the seat's pool is in the group's home */
+        /**
+         * Builds the command.
+         *
+         * @param isHome true if the pool is in the pool group's home segment
+         */
         Command of(PoolEntry pool, Allocation seat, boolean isHome);
     }
 
@@ -79,9 +82,10 @@ final class PoolGroupCalls {
     /**
      * The command ids of one call.
      *
-     * @param deed of the command that changes the allocation
-     * @param seat of the question to the home; unused if the call has no request id
-     * @param isEnd a release or a decline: the segment remembers it by itself, and it never goes on without the home
+     * @param deed the id of the command that changes the allocation
+     * @param seat the id of the command that reads the binding; unused if the call has no request id
+     * @param isEnd true for a release or a decline, which the segment deduplicates by itself and which never proceeds
+     *     without the home segment's response
      */
     private record Ids(Idempotency idempotency, long deed, long seat, boolean isEnd) {}
 
@@ -91,14 +95,21 @@ final class PoolGroupCalls {
             return;
         }
         if (!seat.prefix().contains(RequestValidator.address(ip))) {
-            throw nothing(seat.owner(), "address " + ip).exception();
+            throw Problem.of(
+                            Reason.NO_SUCH_ALLOCATION,
+                            "Subscriber %s does not hold address %s.",
+                            seat.owner().subscriber(),
+                            ip)
+                    .exception();
         }
         RequestValidator.unit(ip, pool.spec()); // rejects an address inside the bound prefix
     }
 
-    /* --------------- finding the seat --------------- */
+    /* Finding the binding */
 
-    /** With a request id the home chooses the allocation and remembers it, so a retry cannot reach a later one. */
+    /**
+     * With a request id, the home segment chooses the allocation and remembers it, so a retry cannot reach a later one.
+     */
     private CompletableFuture<PoolCommands.Done> apply(
             GroupEntry group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
         return ports.resolve(group, deadlineNanos)
@@ -114,6 +125,7 @@ final class PoolGroupCalls {
                 .thenCompose(known -> atKnown(group, owner, known, ids, deed, deadlineNanos));
     }
 
+    /** Tries the binding that the local replica shows, and asks the home segment if there is none or it has ended. */
     private CompletableFuture<PoolCommands.Done> atKnown(
             Found group, Identity owner, PoolGroupReader.Known known, Ids ids, Deed deed, long deadlineNanos) {
         Allocation first = known.claimed();
@@ -133,7 +145,9 @@ final class PoolGroupCalls {
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
-    /** By the word of the home; where that knows of none, what this node knows of what was given without the group. */
+    /**
+     * Uses the home segment's binding. Without one, uses a locally known allocation that was made directly in a pool.
+     */
     private CompletableFuture<PoolCommands.Done> atTold(
             Found group,
             Identity owner,
@@ -162,7 +176,7 @@ final class PoolGroupCalls {
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
-    /** By the word of the home, which remembers what it said to this request. */
+    /** Uses the home segment's binding, which that segment remembers for retries of the request. */
     private CompletableFuture<PoolCommands.Done> atToldSeat(
             Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos, int round) {
         Idempotency idempotency = ids.idempotency();
@@ -183,7 +197,10 @@ final class PoolGroupCalls {
                 });
     }
 
-    /** A seat in a pool outside the group is skipped. A replay decides as its first attempt did, whatever the members are now. */
+    /**
+     * Skips a binding in a pool outside the pool group. A replay decides as its first attempt did, whatever the members
+     * are now.
+     */
     private CompletableFuture<Optional<Allocation>> usable(
             Found group, PoolGroupAccess.Told told, Ids ids, long deadlineNanos) {
         return told.isReplay() && told.seat().isPresent()
@@ -191,7 +208,7 @@ final class PoolGroupCalls {
                 : CompletableFuture.completedFuture(told.seat().filter(seat -> group.pool(seat.instance()) != null));
     }
 
-    /** Finds an allocation that was made without the group. The home pins the choice. */
+    /** Finds an allocation that was made directly in one of the pools. The home segment pins the choice. */
     private CompletableFuture<PoolCommands.Done> atHeld(
             Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
         return ports.reader()
@@ -234,6 +251,10 @@ final class PoolGroupCalls {
     }
 
     private static Problem nothing(Identity owner, String where) {
-        return Problem.of(Reason.NO_SUCH_ALLOCATION, "%s holds nothing in %s", owner.subscriber(), where);
+        return Problem.of(
+                Reason.NO_SUCH_ALLOCATION,
+                "Subscriber %s holds no allocation in pool group %s.",
+                owner.subscriber(),
+                where);
     }
 }

@@ -5,23 +5,26 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Which pools of a group come first for who asks for a prefix of a certain length (RFC 8415, 18.2.1: a hint that the
- * server may pass over): that length, else the nearest longer prefix, which is less than was asked for, else the nearest
- * shorter one. Pure.
+ * Orders the pools of a pool group by a prefix length hint, which a server may ignore (RFC 8415, section 18.2.1). The
+ * exact length comes first, then longer prefixes, then shorter ones, each nearest first. Stateless.
  */
 final class PrefixLengthOrder {
     private static final int SHORTER = 1_000;
 
     private PrefixLengthOrder() {}
 
-    /** @param wanted 0: any, and the pools stay in their order */
+    /**
+     * Sorts the pools.
+     *
+     * @param wanted the hint; 0 keeps the order
+     */
     static List<PoolEntry> first(List<PoolEntry> pools, int wanted) {
         return wanted == 0
                 ? pools
                 : pools.stream()
                         .sorted(Comparator.comparingInt(
                                 pool -> distance(pool.spec().unitLength(), wanted)))
-                        .toList(); // pools of one length stay in their order
+                        .toList(); // the sort is stable
     }
 
     private static int distance(int length, int wanted) {

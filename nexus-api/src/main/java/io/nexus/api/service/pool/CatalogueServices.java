@@ -3,8 +3,8 @@ package io.nexus.api.service.pool;
 import io.nexus.api.service.read.ReplicaFreshness;
 
 /**
- * What there is in the catalogue besides pools.
+ * The services for the catalogue entries other than pools.
  *
- * @param ages of the copy that both are read from
+ * @param ages the staleness of the replica that both read from
  */
 public record CatalogueServices(PoolGroupService groups, IspService isps, ReplicaFreshness ages) {}

@@ -20,14 +20,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Lets a pool change the address that gateways take for theirs only while nobody has it: with a subscriber on it, everybody else
- * of the pool would lose the default route. The address is reserved until the pool's segment knows the change: nobody gets it in
- * between. Thread-safe, never blocks.
+ * Allows a pool's default gateway to change only to an address that no subscriber holds. Otherwise all other
+ * subscribers of the pool would lose their default route. The check reserves the address until the pool's segment has
+ * applied the change, so it cannot be allocated in between. Thread-safe; never blocks.
  */
 final class DefaultGatewayCheck {
     private static final ReadConsistency BY_ITS_OWNER = new ReadConsistency(null, 0, true);
 
-    /** The pool is as it was for certain. After anything else it may still change: the reservation stays, and says what it is for. */
+    /**
+     * Errors after which the pool is certainly unchanged. After any other error the change may still be applied, so the
+     * reservation stays; its claimant name explains it to the operator.
+     */
     private static final Set<Reason> REFUSED = Set.of(
             Reason.INVALID_FIELD,
             Reason.NO_SUCH_POOL,
@@ -47,10 +50,10 @@ final class DefaultGatewayCheck {
     }
 
     /**
-     * Fails with ADDRESS_TAKEN or ADDRESS_RESERVED, and changes nothing, if somebody has or is to have the address that only the
-     * changed pool keeps for gateways.
+     * Runs a pool update while the new default gateway is reserved. Fails with ADDRESS_TAKEN or ADDRESS_RESERVED, and
+     * changes nothing, if that address is allocated or reserved.
      *
-     * @param change done when the pool's segment knows it
+     * @param change completes when the pool's segment has applied the update
      */
     <T> CompletableFuture<T> whileFree(
             PoolEntry pool, PoolSpec changed, long deadlineNanos, Supplier<CompletableFuture<T>> change) {
@@ -96,8 +99,8 @@ final class DefaultGatewayCheck {
     private static RuntimeException taken(Prefix gateway, PoolSpec pool, LookupResult answer) {
         return Problem.of(
                         Reason.ADDRESS_TAKEN,
-                        "gateways would take %s of pool %s for their own address, and subscriber %s has it: release that"
-                                + " first, or name another gateway",
+                        "Address %s would become the default gateway of pool %s, but subscriber %s holds it."
+                                + " Release it first, or choose another gateway.",
                         gateway.address(),
                         pool.id(),
                         answer.allocations().get(0).owner().subscriber())

@@ -42,8 +42,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ISP configurations: decided by the meta group, read from this node's copy of the catalogue. "There is none" is said by
- * the meta group's owner only. Thread-safe, never blocks; futures fail with ProblemException.
+ * Reads and writes ISP configurations. Writes go through the meta group, and reads use the local replica of the
+ * catalogue. Only the leader of the meta group reports that an ISP does not exist. Thread-safe; never blocks. Futures
+ * fail with a {@code ProblemException}.
  */
 public final class IspService {
     private static final int ANY = -1;
@@ -63,7 +64,7 @@ public final class IspService {
     }
 
     /**
-     * As a caller wrote it.
+     * An unvalidated ISP configuration.
      *
      * @param secondLine {@code allow} or {@code reject}; empty keeps the stored policy
      * @param partialLogin {@code reject} or {@code admit}; empty keeps the stored policy
@@ -90,19 +91,23 @@ public final class IspService {
     }
 
     /**
-     * What a write did.
+     * The result of a write.
      *
-     * @param created false: there was one of this id
-     * @param token of the catalogue, where it is so from then on
+     * @param created false if an ISP with this id existed
+     * @param token the consistency token of the catalogue write
      */
     public record Written(IspEntry entry, boolean created, Token token) {}
 
     public record Read(IspEntry entry, ReadPosition asOf, String answeredBy) {}
 
-    /** By id. */
+    /** All ISP configurations, sorted by id. */
     public record Listed(List<IspEntry> entries, ReadPosition asOf, String answeredBy) {}
 
-    /** @param ifRevision 0: only if there is none; null: whatever there is */
+    /**
+     * Creates or replaces an ISP configuration.
+     *
+     * @param ifRevision the expected revision; 0 if the ISP must not exist, null for an unconditional write
+     */
     public CompletableFuture<Written> put(Request request, @Nullable Integer ifRevision, long deadlineNanos) {
         return put(request, ifRevision, Idempotency.NONE, deadlineNanos);
     }
@@ -139,10 +144,10 @@ public final class IspService {
     }
 
     /**
-     * Deleting what is not there is no error.
+     * Deletes an ISP configuration. Deleting one that does not exist succeeds.
      *
-     * @param ifRevision null: whatever it has
-     * @return token of the catalogue, where the ISP is not any more from then on
+     * @param ifRevision the expected revision; null for any
+     * @return the consistency token of the catalogue write
      */
     public CompletableFuture<Token> delete(String id, @Nullable Integer ifRevision, long deadlineNanos) {
         return delete(id, ifRevision, Idempotency.NONE, deadlineNanos);
@@ -198,7 +203,7 @@ public final class IspService {
         });
     }
 
-    /** Those that this node knows, by id. */
+    /** Returns the ISP configurations in the local replica, sorted by id. */
     public List<IspEntry> known() {
         return directory.isps();
     }
@@ -233,7 +238,7 @@ public final class IspService {
 
     private static boolean isAlternative(String field, String given, String byDefault, String alternative) {
         if (!given.isEmpty() && !given.equalsIgnoreCase(byDefault) && !given.equalsIgnoreCase(alternative)) {
-            throw Problem.field(field, "must be %s or %s", byDefault, alternative)
+            throw Problem.field(field, "The value must be %s or %s.", byDefault, alternative)
                     .exception();
         }
         return given.equalsIgnoreCase(alternative);

@@ -84,7 +84,7 @@ final class PoolAddressParser {
     /** Unless the request names a subnet, the pool keeps its own and widens it as far as the range needs. */
     private static Addresses resized(PoolSpec now, AddressRange wanted, String cidr) {
         if (wanted.first().family() != now.cidr().family()) {
-            throw RequestValidator.wrong("range", "%s is not of the pool's address family", wanted.firstToLast());
+            throw RequestValidator.wrong("range", "%s is not in the pool's address family.", wanted.firstToLast());
         }
         boolean shrinks = now.addresses().contains(wanted) && !now.addresses().equals(wanted);
         AddressRange owned = shrinks ? now.addresses() : wanted;
@@ -100,7 +100,7 @@ final class PoolAddressParser {
         }
         AddressRange inCidr = RequestValidator.value("cidr", PoolRange.parse(cidr, prefixLength));
         if (!range.isEmpty()) {
-            throw RequestValidator.wrong("cidr", "must be the subnet, such as 10.0.0.0/24, when range is given too");
+            throw RequestValidator.wrong("cidr", "If range is set, cidr must be the subnet, such as 10.0.0.0/24.");
         }
         return inCidr;
     }
@@ -118,8 +118,8 @@ final class PoolAddressParser {
         if (!range.isInside(subnet)) {
             throw RequestValidator.wrong(
                     "cidr",
-                    "%s does not contain the pool's range %s: the cidr of a range pool is its subnet, and range sets its"
-                            + " addresses",
+                    "%s does not contain the pool's range %s. In a range pool, cidr is the subnet and range"
+                            + " selects the addresses.",
                     subnet,
                     range.firstToLast());
         }

@@ -18,16 +18,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets a command about a pool decided by the pool's segment. A segment that may not know the pool is told of it first:
- * the catalogue is written before the segment hears of it, and whoever created the pool may have stopped in between. And
- * a segment cannot remember what it refused about a pool that it does not know: decided again later, a release would
- * end what its owner was given since. Thread-safe, never blocks.
+ * Submits a command to the segment of a pool, and first opens the pool there if the segment may not know its current
+ * revision.
+ *
+ * <p>The catalogue is written before the segment, and the node that created or changed the pool may have crashed in
+ * between. The pool is opened before the command and not after a rejection, because a segment cannot remember a
+ * rejection for a pool that it does not know. A retried release could then end an allocation made after its first
+ * attempt.
+ *
+ * <p>Thread-safe; never blocks.
  */
 public final class PoolCommands {
-    /** The pool had ended; it is another instance by now; that one has ended too. */
+    /** Enough to find that the pool was deleted, that it was recreated, and that the new instance was deleted too. */
     private static final int ATTEMPTS_MAX = 3;
 
-    /** Where requests about allocations name the pool. */
+    /** The field that names the pool in allocation requests. */
     private static final String FIELD = "pool_id";
 
     private final PoolResolver poolResolver;
@@ -41,17 +46,22 @@ public final class PoolCommands {
     }
 
     /**
-     * @param decided anything but a refusal
-     * @param isReplay an earlier attempt had this outcome, and nothing was changed now
+     * The result of a command that was not rejected.
+     *
+     * @param isReplay true if this is the outcome of an earlier attempt, so nothing changed now
      */
     public record Done(PoolEntry pool, Outcome decided, Token token, boolean isReplay) {
-        /** Of a command that changes something. */
+        /** Returns the outcome of a mutating command. */
         public Outcome.Accepted outcome() {
             return (Outcome.Accepted) decided;
         }
     }
 
-    /** @param command made for the entry that was found; may throw a {@code ProblemException} */
+    /**
+     * Resolves the pool and submits the command. A rejection fails the future with a {@code ProblemException}.
+     *
+     * @param command builds the command for the resolved pool; may throw a {@code ProblemException}
+     */
     public CompletableFuture<Done> submit(
             String poolId, long commandId, Function<PoolEntry, Command> command, long deadlineNanos) {
         return poolResolver.resolvePool(FIELD, poolId, deadlineNanos).thenCompose(pool -> {
@@ -60,7 +70,7 @@ public final class PoolCommands {
         });
     }
 
-    /** The same for a command that the segment does not remember by itself; see {@link Idempotency#once}. */
+    /** Submits a command that the segment does not deduplicate by itself; see {@link Idempotency#once}. */
     public CompletableFuture<Done> submitOnce(
             String poolId,
             long commandId,
@@ -71,7 +81,7 @@ public final class PoolCommands {
         return submit(poolId, commandId, pool -> idempotency.once(router, command.apply(pool), request), deadlineNanos);
     }
 
-    /** The same for a command that the segment remembers by itself; see {@link Idempotency#withAge}. */
+    /** Submits a command that the segment deduplicates by itself; see {@link Idempotency#withAge}. */
     public CompletableFuture<Done> submit(
             String poolId,
             long commandId,
@@ -81,7 +91,7 @@ public final class PoolCommands {
         return submit(poolId, commandId, pool -> idempotency.withAge(router, command.apply(pool)), deadlineNanos);
     }
 
-    /** Makes the pool known to its segment. */
+    /** Sends the pool's current definition to its segment. */
     CompletableFuture<Void> open(PoolEntry pool, long deadlineNanos) {
         return tell(pool, deadlineNanos).thenAccept(outcome -> {
             if (outcome instanceof Outcome.Rejected rejected) {
@@ -103,7 +113,7 @@ public final class PoolCommands {
     private static RuntimeException halfDeleted(PoolEntry pool) {
         return Problem.of(
                         Reason.POOL_SEALED,
-                        "pool %s is being deleted: delete it again to finish that",
+                        "Pool %s is being deleted. Delete it again to complete the deletion.",
                         pool.spec().id())
                 .exception();
     }
@@ -123,7 +133,9 @@ public final class PoolCommands {
             this.deadlineNanos = deadlineNanos;
         }
 
-        /** Whoever made or changed the pool may have stopped before telling its segment; or this node is behind. */
+        /**
+         * Opens the pool, then submits. The segment may lack the revision, or the local replica may only be lagging.
+         */
         CompletableFuture<Done> open(PoolEntry pool, int attempt) {
             return tell(pool, deadlineNanos)
                     .thenCompose(outcome -> outcome instanceof Outcome.Rejected rejected
@@ -144,9 +156,10 @@ public final class PoolCommands {
         }
 
         /**
-         * The catalogue's owner says whether this instance is still the pool.
+         * If the segment reports the pool as deleted, asks the leader of the meta group for the current instance and
+         * retries.
          *
-         * @param isSealed the instance has certainly ended
+         * @param isSealed true if this instance has certainly been sealed
          */
         private CompletableFuture<Done> refused(
                 PoolEntry pool, Outcome.Rejected rejected, int attempt, boolean isSealed) {

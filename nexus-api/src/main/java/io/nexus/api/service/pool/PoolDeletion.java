@@ -23,20 +23,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Ends a pool in three steps: the catalogue lets nothing name it any more, its segment ends it if nobody has anything in it, the
- * catalogue forgets it. A segment ends a pool for good, so whoever could keep it in the catalogue is asked before. Thread-safe,
- * never blocks.
+ * Deletes a pool in three steps.
+ *
+ * <ol>
+ *   <li>The catalogue marks the pool as being removed, so that no pool group or ISP can refer to it.
+ *   <li>The pool's segment seals the pool if it has no allocations.
+ *   <li>The catalogue removes the entry.
+ * </ol>
+ *
+ * <p>Sealing is irreversible, so every check that could keep the pool comes before it. Thread-safe; never blocks.
  */
 final class PoolDeletion {
-    /** Half as long as a deletion counts that nobody finishes: told later, it could clear one that has ended the pool since. */
+    /**
+     * How long an abort is retried: half the lifetime of an unfinished removal mark. A later abort could clear the mark
+     * of another deletion that has sealed the pool since.
+     */
     private static final long GIVE_UP_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private static final long TRY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** The last two: this node has too much to do, or was asleep. */
+    /** Errors after which an abort is retried. The last two mean that this node is overloaded or was paused. */
     private static final Set<Reason> NOT_HEARD =
             Set.of(Reason.OUTCOME_UNKNOWN, Reason.NO_LEADER, Reason.OVERLOADED, Reason.NODE_STARTING);
 
-    /** After these the segment may have ended the pool, or may still do so; after all others this request did nothing. */
+    /** After these errors the segment may have sealed the pool, or may still do so. After any other, it has not. */
     private static final Set<Reason> PERHAPS_ENDED = Set.of(Reason.OUTCOME_UNKNOWN, Reason.INVARIANT_BROKEN);
 
     private final PoolCommands commands;
@@ -50,16 +59,17 @@ final class PoolDeletion {
     }
 
     /**
-     * If it breaks off when the pool may have ended, nothing can name it until its deletion is asked for again.
+     * Deletes the pool. If the call fails when the pool may be sealed, the removal mark stays and the deletion must be
+     * repeated.
      *
-     * @return token of the catalogue, where the pool is not any more from then on
+     * @return the consistency token of the catalogue write
      */
     CompletableFuture<Token> run(PoolEntry pool, long deadlineNanos) {
         long request = ids.next();
         return submit(META_SEGMENT, new BeginRemoval(pool.instance(), request), deadlineNanos)
                 .exceptionallyCompose(thrown -> {
                     Problem why = Problems.of(thrown);
-                    boolean mayBegin = why.reason() == Reason.OUTCOME_UNKNOWN; // and nobody would go on then
+                    boolean mayBegin = why.reason() == Reason.OUTCOME_UNKNOWN; // no caller would clear the mark
                     return mayBegin ? giveUp(pool, request, why, deadlineNanos) : failed(why);
                 })
                 .thenCompose(begun -> {
@@ -77,7 +87,7 @@ final class PoolDeletion {
                 .thenApply(PoolDeletion::token);
     }
 
-    /** A segment that never heard of the pool must hear of its end too, or a late opening would bring it to life. */
+    /** Opens the pool first if its segment does not know it. Otherwise a delayed open could revive the deleted pool. */
     private CompletableFuture<Outcome> seal(PoolEntry pool, boolean mayOpen, long deadlineNanos) {
         return submit(pool.segment(), new Command.SealPool(pool.instance()), deadlineNanos)
                 .thenCompose(outcome -> {
@@ -90,21 +100,21 @@ final class PoolDeletion {
     }
 
     /**
-     * Answers why, also if the catalogue does not hear of it in time: a segment without an owner leaves next to nothing of
-     * the request's time, so this has its own.
+     * Clears the removal mark, and fails with the given problem whether or not that succeeds in time. The abort has its
+     * own deadline, because a segment without a leader uses up almost all of the request's time.
      */
     private <T> CompletableFuture<T> giveUp(PoolEntry pool, long request, Problem why, long deadlineNanos) {
         long now = System.nanoTime();
         boolean isAlive = why.reason() == Reason.POOL_IN_USE;
         return tell(new GiveUpRemoval(pool.instance(), request, isAlive), now + GIVE_UP_NANOS)
-                .copy() // which ends: the telling goes on
+                .copy() // the timeout applies to the copy; the retries continue
                 .orTimeout(Math.max(1, (deadlineNanos - now) / 2), TimeUnit.NANOSECONDS)
                 .handle((done, failure) -> {
                     throw why.exception();
                 });
     }
 
-    /** Again and again while the catalogue does not get it: the outage that made a request fail may last. */
+    /** Retries the abort until the meta group applies it, because the outage that failed the request may last. */
     private CompletableFuture<Outcome> tell(GiveUpRemoval command, long untilNanos) {
         return submit(META_SEGMENT, command, System.nanoTime() + TRY_NANOS).exceptionallyCompose(thrown -> {
             Problem why = Problems.of(thrown);

@@ -16,7 +16,6 @@ import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
 import io.nexus.api.service.directory.PoolResolver;
-import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.crdt.Token;
@@ -36,7 +35,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Pool groups: the catalogue (meta group) says which exist. Thread-safe, never blocks; futures fail with ProblemException. */
+/**
+ * Creates, updates, deletes and reads pool groups, which the meta group stores in the catalogue. Thread-safe; never
+ * blocks. Futures fail with a {@code ProblemException}.
+ */
 public final class PoolGroupService {
     private final CatalogueDirectory directory;
     private final PoolDirectory pools;
@@ -44,7 +46,11 @@ public final class PoolGroupService {
     private final PoolResolver poolResolver;
     private final CatalogueCalls catalogue;
 
-    /** @param ages of the copies that groups and their pools are read from */
+    /**
+     * Creates the service.
+     *
+     * @param ages the staleness of the replicas that pool groups and their pools are read from
+     */
     public PoolGroupService(
             CatalogueDirectory directory,
             PoolDirectory pools,
@@ -60,27 +66,31 @@ public final class PoolGroupService {
     }
 
     /**
-     * A group as this node sees it.
+     * A pool group with its usage.
      *
-     * @param size of its pools together, as far as this node knows them
-     * @param allocated the same
+     * @param size the total size of its pools that this node knows
+     * @param allocated the number of allocations in those pools
      */
     public record GroupView(GroupEntry entry, long size, long allocated) {
-        /** 0 to 1. */
+        /** Returns the allocated fraction, from 0 to 1. */
         public double utilization() {
             return size == 0 ? 0 : (double) allocated / size;
         }
     }
 
     /**
-     * What a create or an update did.
+     * The result of a create or an update.
      *
-     * @param changed false: it was so already
-     * @param token of the catalogue, where the group is so from then on
+     * @param changed false if the pool group already had these pools
+     * @param token the consistency token of the catalogue write
      */
     public record Written(GroupView group, boolean changed, Token token) {}
 
-    /** @param asOf of the catalogue and of the segments of their pools */
+    /**
+     * The result of a read.
+     *
+     * @param asOf the positions of the catalogue and of the segments of the pools
+     */
     public record GroupsSeen(List<GroupView> groups, List<ReadPosition> asOf) {}
 
     public CompletableFuture<Written> create(String id, List<String> poolIds, long deadlineNanos) {
@@ -99,7 +109,11 @@ public final class PoolGroupService {
         });
     }
 
-    /** @param revision of the group that the change was made from; -1: whatever it is */
+    /**
+     * Replaces the pools of a pool group.
+     *
+     * @param revision the expected revision; -1 for any
+     */
     public CompletableFuture<Written> update(String id, List<String> poolIds, int revision, long deadlineNanos) {
         return update(id, poolIds, revision, Idempotency.NONE, deadlineNanos);
     }
@@ -117,9 +131,9 @@ public final class PoolGroupService {
     }
 
     /**
-     * What its subscribers have they keep: it is the pools'.
+     * Deletes a pool group. Allocations belong to the pools, so they remain.
      *
-     * @return token of the catalogue, where the group is not any more from then on
+     * @return the consistency token of the catalogue write
      */
     public CompletableFuture<Token> delete(String id, long deadlineNanos) {
         return delete(id, Idempotency.NONE, deadlineNanos);
@@ -148,7 +162,7 @@ public final class PoolGroupService {
         });
     }
 
-    /** One group, as fresh as a caller wants it; fails with NO_SUCH_POOL. */
+    /** Reads one pool group with the requested consistency. Fails with NO_SUCH_POOL if it does not exist. */
     public CompletableFuture<GroupsSeen> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         if (freshness.equals(Requests.Freshness.ANY)) {
             Map<Integer, ReadPosition> before = ages.now();
@@ -168,7 +182,7 @@ public final class PoolGroupService {
         });
     }
 
-    /** All, by id. */
+    /** Reads all pool groups, sorted by id. */
     public CompletableFuture<GroupsSeen> list(Requests.Freshness freshness, long deadlineNanos) {
         return ages.once(freshness, true, () -> segments(directory.groups()), deadlineNanos)
                 .thenApply(copies -> seen(
@@ -183,12 +197,12 @@ public final class PoolGroupService {
                         before, segments(groups.stream().map(GroupView::entry).toList())));
     }
 
-    /** As in {@link Lookups#level}. */
+    /** Returns no segments for a pool group that the local catalogue lacks. */
     private Set<Integer> segments(@Nullable GroupEntry group) {
         return group == null ? Set.of() : segments(List.of(group));
     }
 
-    /** The catalogue, and where their pools are. */
+    /** Returns the meta segment and the segments of the pools. */
     private Set<Integer> segments(List<GroupEntry> groups) {
         Set<Integer> segments = new TreeSet<>(Set.of(META_SEGMENT));
         groups.stream()
@@ -199,7 +213,10 @@ public final class PoolGroupService {
         return segments;
     }
 
-    /** The catalogue remembers which instance the first attempt found, so a retry never changes a later group of the same id. */
+    /**
+     * Finds the pool group. The catalogue remembers which instance the first attempt found, so a retry never changes a
+     * later pool group of the same id.
+     */
     private CompletableFuture<GroupEntry> existing(
             String kind, String id, Idempotency idempotency, long deadlineNanos) {
         return catalogue
@@ -235,6 +252,6 @@ public final class PoolGroupService {
     }
 
     private static RuntimeException noSuchGroup(String id) {
-        return new Problem(Reason.NO_SUCH_POOL, "there is no group " + id, "id", null).exception();
+        return new Problem(Reason.NO_SUCH_POOL, "Pool group " + id + " does not exist.", "id", null).exception();
     }
 }

@@ -1,5 +1,7 @@
 package io.nexus.api.service.pool;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.PoolResolver;
@@ -15,9 +17,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Pools and their use, as fresh as a caller wants them. Thread-safe, never blocks. */
+/** Reads pools, their usage and their reservations with the requested consistency. Thread-safe; never blocks. */
 public final class PoolReader {
-    private static final int CATALOGUE = 0;
 
     private final PoolService pools;
     private final LookupService lookups;
@@ -27,7 +28,11 @@ public final class PoolReader {
         this.lookups = lookups;
     }
 
-    /** @param asOf of the catalogue and of the pools' segments */
+    /**
+     * The result of a pool read.
+     *
+     * @param asOf the positions of the catalogue and of the pools' segments
+     */
     public record PoolsSeen(List<PoolView> pools, List<ReadPosition> asOf) {
         private static PoolsSeen of(Map<Integer, ReadPosition> before, List<PoolView> pools) {
             return new PoolsSeen(
@@ -35,7 +40,7 @@ public final class PoolReader {
         }
     }
 
-    /** One pool; fails with NO_SUCH_POOL. */
+    /** Reads one pool. Fails with NO_SUCH_POOL if it does not exist. */
     public CompletableFuture<PoolsSeen> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         if (freshness.equals(Requests.Freshness.ANY)) {
             Map<Integer, ReadPosition> before = pools.ages().now();
@@ -52,7 +57,11 @@ public final class PoolReader {
         });
     }
 
-    /** @param space empty: all spaces */
+    /**
+     * Lists the pools of an address space.
+     *
+     * @param space empty for all spaces
+     */
     public CompletableFuture<PoolsSeen> list(String space, Requests.Freshness freshness, long deadlineNanos) {
         return pools.ages()
                 .once(
@@ -60,17 +69,21 @@ public final class PoolReader {
                         true,
                         () -> {
                             Set<Integer> segments = segments(pools.list(space).stream());
-                            segments.add(CATALOGUE);
+                            segments.add(META_SEGMENT);
                             return segments;
                         },
                         deadlineNanos)
                 .thenApply(copies -> PoolsSeen.of(copies.now(), pools.list(space)));
     }
 
-    /** @param asOf of the catalogue and of the pool's segment */
+    /**
+     * The result of a reservation read.
+     *
+     * @param asOf the positions of the catalogue and of the pool's segment
+     */
     public record ReservationsSeen(List<UnitReader.Reservation> reservations, List<ReadPosition> asOf) {}
 
-    /** What is reserved in a pool; fails with NO_SUCH_POOL. */
+    /** Lists the reservations of a pool. Fails with NO_SUCH_POOL if it does not exist. */
     public CompletableFuture<ReservationsSeen> reservations(
             String poolId, Requests.Freshness freshness, long deadlineNanos) {
         List<String> asked = List.of(RequestValidator.pool("pool_id", poolId));
@@ -90,11 +103,14 @@ public final class PoolReader {
         return pools.ages().once(freshness, isKnown, () -> concerned(pools.known(asked)), deadlineNanos);
     }
 
-    /** One that has ended may have been created again, which the catalogue knows. */
+    /**
+     * Returns the segments that the read depends on. A sealed pool may have been recreated, which only the catalogue
+     * shows.
+     */
     private static Set<Integer> concerned(List<PoolView> asked) {
         Set<Integer> segments = segments(asked.stream());
         if (asked.stream().anyMatch(pool -> pool.use().sealed())) {
-            segments.add(CATALOGUE);
+            segments.add(META_SEGMENT);
         }
         return segments;
     }

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The part of {@link RequestValidator} that is about pools as a whole: from what a caller wrote to a pool's definition. Pure. */
+/**
+ * Validates the definition of a pool and converts it to a {@link PoolSpec}. Errors are reported as in
+ * {@link RequestValidator}. Stateless.
+ */
 public final class PoolRequestValidator {
     private PoolRequestValidator() {}
 
@@ -31,7 +34,7 @@ public final class PoolRequestValidator {
         return spec(pool, PoolAddressParser.ofNewPool(pool));
     }
 
-    /** The pool with the given addresses in place of those that the request names. */
+    /** Builds the pool with the given addresses in place of those that the request names. */
     static PoolSpec spec(Requests.NewPool pool, PoolAddressParser.Addresses addresses) {
         Prefix cidr = addresses.cidr();
         int unitLength = unitLength(pool.prefixLength(), cidr);
@@ -71,7 +74,7 @@ public final class PoolRequestValidator {
                 given.allAddresses());
     }
 
-    /** Throws what is wrong with the pool, all of it at once. */
+    /** Throws one exception that lists all problems of the pool. */
     static void check(PoolSpec spec) {
         List<FieldProblem> problems = PoolRules.problems(spec);
         if (!problems.isEmpty()) {
@@ -85,7 +88,7 @@ public final class PoolRequestValidator {
         if (given != 0 && given != 1) {
             throw RequestValidator.wrong(
                     "replicas",
-                    "%d is neither 0, the number that all segments of this cluster have, nor 1, one node alone",
+                    "%d is not supported. Use 0 for the cluster's replication factor, or 1 for a single-replica pool.",
                     given);
         }
         return (int) given;
@@ -94,7 +97,8 @@ public final class PoolRequestValidator {
     private static PoolTerms terms(Requests.Terms given) {
         PoolTerms otherwise = PoolTerms.DEFAULT;
         if (given.subscriberLimit() < 0) {
-            throw RequestValidator.wrong("subscriber_limit", "must not be negative: %d", given.subscriberLimit());
+            throw RequestValidator.wrong(
+                    "subscriber_limit", "The value must not be negative, but is %d.", given.subscriberLimit());
         }
         return new PoolTerms(
                 given.policy() != null ? given.policy() : otherwise.policy(),
@@ -113,14 +117,14 @@ public final class PoolRequestValidator {
         List<Integer> percents = new ArrayList<>();
         for (long percent : given.thresholds()) {
             if (percent < 1 || percent > 100) {
-                throw RequestValidator.wrong("thresholds", "%d is not between 1 and 100", percent);
+                throw RequestValidator.wrong("thresholds", "%d is not between 1 and 100.", percent);
             }
             percents.add((int) percent);
         }
         List<Integer> ascending = percents.stream().sorted().distinct().toList();
         Long hysteresis = given.thresholdHysteresis();
         if (hysteresis != null && (hysteresis < 0 || hysteresis > 50)) {
-            throw RequestValidator.wrong("threshold_hysteresis", "%d is not between 0 and 50", hysteresis);
+            throw RequestValidator.wrong("threshold_hysteresis", "%d is not between 0 and 50.", hysteresis);
         }
         int lowest = ascending.isEmpty() ? 100 : ascending.get(0);
         int standard = Math.min(Thresholds.HYSTERESIS_DEFAULT, lowest - 1);
@@ -130,19 +134,19 @@ public final class PoolRequestValidator {
     private static long seconds(String field, @Nullable Long given, long min, long otherwise) {
         if (given != null && (given < min || given > PoolRules.TTL_SECONDS_MAX)) {
             throw RequestValidator.wrong(
-                    field, "%d is not between %d and %d, ten years", given, min, PoolRules.TTL_SECONDS_MAX);
+                    field, "%d is not between %d and %d (ten years).", given, min, PoolRules.TTL_SECONDS_MAX);
         }
         return given == null ? otherwise : given;
     }
 
-    /** IPv4 pools hand out addresses whatever length is given, as long as it could be one. */
+    /** An IPv4 pool always allocates single addresses, but accepts any prefix length that fits its CIDR. */
     private static int unitLength(int given, Prefix cidr) {
         if (cidr.family() == Family.IPV6) {
             return given;
         }
         if (given != 0 && (given < cidr.length() || given > Family.IPV4.bits())) {
             throw RequestValidator.wrong(
-                    "prefix_length", "%d is not between %d, the length of %s, and 32", given, cidr.length(), cidr);
+                    "prefix_length", "%d is not between %d, the length of %s, and 32.", given, cidr.length(), cidr);
         }
         return Family.IPV4.bits();
     }

@@ -39,12 +39,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pools: the catalogue (meta group) says which exist, the pool's segment opens and seals them. Every step can be
- * repeated, so an interrupted create or delete is finished by asking again. Thread-safe, never blocks; futures fail with
+ * Creates, updates, deletes and reads pools, and manages their reservations. The catalogue in the meta group defines
+ * which pools exist, and each pool's segment opens and seals it. Every step is idempotent, so repeating an interrupted
+ * create or delete completes it. Thread-safe; never blocks. Futures fail with
  * {@link io.nexus.api.error.ProblemException}.
  */
 public final class PoolService {
-    /** Somebody else changed the pool at the same time. */
+    /** Limits the attempts of an update that conflicts with concurrent updates. */
     private static final int UPDATES_MAX = 3;
 
     private final PoolDirectory directory;
@@ -60,9 +61,11 @@ public final class PoolService {
     private final ShrinkLeaseTracker leaving = new ShrinkLeaseTracker();
 
     /**
-     * @param ages of the copies that pools are read from
-     * @param lone where pools with one replica live
-     * @param lookups say who has the address that is to become a gateway's
+     * Creates the service.
+     *
+     * @param ages the staleness of the replicas that pools are read from
+     * @param lone places single-replica pools
+     * @param lookups finds the holder of an address that is to become a default gateway
      */
     public PoolService(
             PoolDirectory directory,
@@ -85,14 +88,14 @@ public final class PoolService {
     }
 
     /**
-     * A pool as this node sees it.
+     * A pool with its state on this node.
      *
-     * @param owner node id, null while unknown
-     * @param node name of the one that a pool with one replica lives on; null for other pools
-     * @param use as this node knows it; of a pool that is too new here: nothing allocated yet
-     * @param forecast when it is full, as far as this node has watched it
-     * @param filling it comes back from a backup, and gives nothing new yet
-     * @param lastEndMillis of a pool that shrinks: see {@link ShrinkLeaseTracker#lastEndMillis}
+     * @param owner the node id of the segment's leader; null if unknown
+     * @param node the name of the node that stores a single-replica pool; null for other pools
+     * @param use the usage in the local replica; zero allocations if the replica does not have the pool yet
+     * @param forecast the estimated time until the pool is full, from this node's observations
+     * @param filling true while the pool is being restored from a backup and makes no new allocations
+     * @param lastEndMillis for a shrinking pool, see {@link ShrinkLeaseTracker#lastEndMillis}
      */
     public record PoolView(
             PoolEntry entry,
@@ -102,7 +105,7 @@ public final class PoolService {
             PoolForecast forecast,
             boolean filling,
             long lastEndMillis) {
-        /** ACTIVE, DRAINING, SHRINKING, RETURNING or SEALED. */
+        /** Returns ACTIVE, DRAINING, SHRINKING, RETURNING (being restored) or SEALED. */
         public String state() {
             if (use.sealed()) {
                 return "SEALED";
@@ -116,28 +119,36 @@ public final class PoolService {
             return entry.spec().extent().shrinksTo() == null ? "ACTIVE" : "SHRINKING";
         }
 
-        /** As {@link PoolUse#utilization}. */
+        /** See {@link PoolUse#utilization}. */
         public double utilization() {
             return use.utilization();
         }
     }
 
     /**
-     * What a create did.
+     * The result of a create.
      *
-     * @param created false: it existed already with the same body
-     * @param token of the catalogue, where the pool is from then on
+     * @param created false if the pool already existed with the same definition
+     * @param token the consistency token of the catalogue write
      */
     public record CreatedPool(PoolView pool, boolean created, Token token) {}
 
-    /** @param token of the catalogue, where the pool is as changed from then on */
+    /**
+     * The result of an update.
+     *
+     * @param token the consistency token of the catalogue write
+     */
     public record ChangedPool(PoolView pool, Token token) {}
 
     public CompletableFuture<CreatedPool> create(Requests.NewPool request, long deadlineNanos) {
         return create(request, "", deadlineNanos);
     }
 
-    /** @param node on which a pool with one replica is to live, name or id; empty: the cluster chooses */
+    /**
+     * Creates a pool.
+     *
+     * @param node the name or id of the node for a single-replica pool; empty lets the cluster choose
+     */
     public CompletableFuture<CreatedPool> create(Requests.NewPool request, String node, long deadlineNanos) {
         return create(request, node, Idempotency.NONE, deadlineNanos);
     }
@@ -156,9 +167,12 @@ public final class PoolService {
         });
     }
 
-    /** Tells the pool's segment of the entry that the catalogue answered. A replay does too: the first attempt may have stopped before. */
+    /**
+     * Opens the catalogue's entry in the pool's segment. A replay does so too, because the first attempt may have
+     * stopped before.
+     */
     private CompletableFuture<PoolView> open(CommandResult decided, long deadlineNanos) {
-        PoolEntry entry = Objects.requireNonNull(accepted(decided).pool(), "the catalogue answers the entry");
+        PoolEntry entry = Objects.requireNonNull(accepted(decided).pool(), "The catalogue returned no pool entry.");
         boolean isReplay = Outcomes.isReplay(decided);
         if (!isReplay) {
             poolResolver.cachePool(entry.spec().id(), entry);
@@ -173,8 +187,9 @@ public final class PoolService {
     }
 
     /**
-     * Changes some fields of a pool while it is in use. With a wider CIDR it grows at once; with a part of its own it shrinks:
-     * it gives nothing in the rest from now on, and that is another pool's when it is empty. Changing nothing is no error.
+     * Changes fields of a pool while it is in use. A wider CIDR takes effect at once. A narrower one starts a shrink:
+     * the pool allocates nothing more in the removed part, which other pools may use once it is empty. An update that
+     * changes nothing succeeds.
      */
     public CompletableFuture<ChangedPool> update(Requests.PoolChange change, long deadlineNanos) {
         return update(change, Idempotency.NONE, deadlineNanos);
@@ -238,21 +253,24 @@ public final class PoolService {
         return open(decided, deadlineNanos).thenApply(view -> new ChangedPool(view, decided.token()));
     }
 
-    /** How old are the copies that pools are read from; to be asked before they are. */
+    /** Returns the staleness of the replicas that pools are read from. Query it before reading the pools. */
     public ReplicaFreshness ages() {
         return ages;
     }
 
-    /** From this node's directory, so that gateways can start without any leader; else from the catalogue's owner. */
+    /**
+     * Reads a pool from the local directory, so that BNGs can start while there is no leader. Asks the leader of the
+     * meta group only about an unknown pool.
+     */
     public CompletableFuture<PoolView> get(String id, long deadlineNanos) {
         return guarded(() -> poolResolver.resolvePool("id", RequestValidator.pool("id", id), deadlineNanos))
                 .thenApply(this::view);
     }
 
     /**
-     * As this node knows them.
+     * Lists the pools in the local directory.
      *
-     * @param space empty: all spaces
+     * @param space empty for all spaces
      */
     public List<PoolView> list(String space) {
         String wanted = space.isEmpty() ? null : RequestValidator.space(space);
@@ -262,10 +280,10 @@ public final class PoolService {
                 .toList();
     }
 
-    /** Allocations that begin in a pool, a second, over about the last minute. */
+    /** A pool's rate of new allocations per second, over about the last minute. */
     public record BusyPool(String id, double perSecond) {}
 
-    /** Those in which allocations begin, anywhere in the cluster, the busiest first. */
+    /** Returns the pools with the highest cluster-wide rates of new allocations, highest first. */
     public List<BusyPool> busiest(int max) {
         return directory.pace().busiest(max).stream()
                 .flatMap(busy -> Stream.ofNullable(directory.byInstance(busy.instance()))
@@ -273,12 +291,12 @@ public final class PoolService {
                 .toList();
     }
 
-    /** Allocations that begin in the whole cluster, a second, in each slot of a {@link Timeline}. */
+    /** Returns the cluster's new allocations per second for each slot of a {@link Timeline}. */
     public double[] beginsPerSecond() {
         return directory.pace().perSecond();
     }
 
-    /** Those of the pools that this node knows. */
+    /** Returns those of the pools that are in the local directory. */
     public List<PoolView> known(List<String> poolIds) {
         return poolIds.stream()
                 .map(directory::byId)
@@ -287,24 +305,24 @@ public final class PoolService {
                 .toList();
     }
 
-    /** The node that decides about a pool now; null while it is unknown. */
+    /** Returns the node id of the leader of the pool's segment, or null if it is unknown. */
     public @Nullable String owner(PoolEntry pool) {
         return ages.groups().leader(pool.segment());
     }
 
     /**
-     * The pool that an address or prefix is of, as far as this node knows.
+     * Finds the pool that contains an address or prefix in the local directory.
      *
-     * @param space empty: the default space
+     * @param space empty for the default space
      */
     public Optional<PoolEntry> around(String space, Prefix prefix) {
         return Optional.ofNullable(directory.containing(RequestValidator.space(space), prefix));
     }
 
     /**
-     * Fails with POOL_IN_USE while there are allocations, or a group or an ISP names it.
+     * Deletes a pool. Fails with POOL_IN_USE if it has allocations, or if a pool group or an ISP refers to it.
      *
-     * @return token of the catalogue, where the pool is not any more from then on
+     * @return the consistency token of the catalogue write
      */
     public CompletableFuture<Token> delete(String id, long deadlineNanos) {
         return delete(id, Idempotency.NONE, deadlineNanos);
@@ -320,7 +338,7 @@ public final class PoolService {
                             && rejected.reason() == Reason.NO_SUCH_POOL) {
                         throw PoolResolver.noSuchPool("id", id);
                     }
-                    return Objects.requireNonNull(accepted(found).pool(), "FindPool answers the entry");
+                    return Objects.requireNonNull(accepted(found).pool(), "FindPool returned no pool entry.");
                 })
                 .thenCompose(entry -> deletion.run(entry, deadlineNanos))
                 .thenApply(token -> {
@@ -329,10 +347,18 @@ public final class PoolService {
                 });
     }
 
-    /** @param changed false: it was reserved so already */
+    /**
+     * The result of a reserve.
+     *
+     * @param changed false if the same reservation already existed
+     */
     public record Reserved(UnitReader.Reservation reservation, boolean changed, Token token) {}
 
-    /** @param changed false: it was not reserved */
+    /**
+     * The result of an unreserve.
+     *
+     * @param changed false if the address was not reserved
+     */
     public record Unreserved(boolean changed, Token token) {}
 
     /** Reserves an address or prefix for one claimant. */
@@ -362,7 +388,7 @@ public final class PoolService {
         });
     }
 
-    /** Ends the reservation of an address or prefix; who holds it keeps it. */
+    /** Removes the reservation of an address or prefix. Its current holder keeps the allocation. */
     public CompletableFuture<Unreserved> unreserve(String poolId, String ip, long deadlineNanos) {
         return unreserve(poolId, ip, Idempotency.NONE, deadlineNanos);
     }
@@ -391,7 +417,7 @@ public final class PoolService {
                 leaving.lastEndMillis(entry.instance()));
     }
 
-    /** Where it is written down until when pools that shrink have something in what they give up. */
+    /** Returns the tracker of the leases that shrinking pools are waiting for. */
     public ShrinkLeaseTracker leaving() {
         return leaving;
     }

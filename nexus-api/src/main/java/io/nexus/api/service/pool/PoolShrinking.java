@@ -11,9 +11,10 @@ import io.nexus.statemachine.model.PoolEntry;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Ends the shrinking of a pool: its segment says that nobody has anything in what it gives up, then the catalogue takes that
- * away, then the segment hears of it. Each step can be repeated, and a change of mind in between wins or comes too late.
- * Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
+ * Completes the shrink of a pool. The pool's segment confirms that the removed part is empty, the catalogue removes
+ * that part, and the segment receives the new definition. Each step is idempotent. A concurrent update changes the
+ * pool's revision, so it either cancels the shrink or applies after it. Thread-safe; never blocks. Futures fail with
+ * {@link io.nexus.api.error.ProblemException}.
  */
 public final class PoolShrinking {
     private final PoolResolver poolResolver;
@@ -29,10 +30,10 @@ public final class PoolShrinking {
     }
 
     /**
-     * Does what can be done now.
+     * Completes the shrink if the removed part is empty.
      *
-     * @param pool as the catalogue has it
-     * @return false: not yet, or not any more
+     * @param pool the catalogue's entry
+     * @return false if the part is still in use, or the shrink no longer applies
      */
     public CompletableFuture<Boolean> end(PoolEntry pool, long deadlineNanos) {
         CompletableFuture<Void> told = poolResolver.isOpen(pool)

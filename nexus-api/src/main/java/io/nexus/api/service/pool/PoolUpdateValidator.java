@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From a pool and what a caller wants changed to the pool as it should be. What is wrong is a {@code ProblemException} that
- * names the field. Pure.
+ * Merges an update into the current definition of a pool and validates the result. An invalid value throws a
+ * {@code ProblemException} that names the field. Stateless.
  */
 final class PoolUpdateValidator {
     private static final Set<String> FIELDS = new TreeSet<>(Set.of(
@@ -43,9 +43,9 @@ final class PoolUpdateValidator {
     private PoolUpdateValidator() {}
 
     /**
-     * The pool with the new values, checked as a new one would be. Gateways that run keep the address that they had when they
-     * started, until an operator tells them another: it becomes an exclusion, unless the caller says what those are.
-     * With {@code all_addresses} the operator states that no gateway takes the first host.
+     * Returns the updated pool, validated like a new one. Running BNGs keep the old default gateway until an operator
+     * reconfigures them, so that address becomes an exclusion unless the update sets the exclusions itself. With
+     * {@code all_addresses}, the operator states that no BNG uses the first host address.
      */
     static PoolSpec changed(PoolSpec now, Requests.PoolChange change) {
         PoolSpec wanted = asAsked(now, change);
@@ -62,7 +62,7 @@ final class PoolUpdateValidator {
         return careful;
     }
 
-    /** It was a gateway's, and the pool would give it away now. */
+    /** Returns true if the updated pool could allocate the former default gateway. */
     private static boolean isLeft(Prefix address, PoolSpec wanted) {
         return !address.equals(wanted.assumedGateway())
                 && wanted.stayingAddresses().overlaps(address)
@@ -72,7 +72,10 @@ final class PoolUpdateValidator {
     private static PoolSpec asAsked(PoolSpec now, Requests.PoolChange change) {
         for (String field : new TreeSet<>(change.fields())) {
             if (!FIELDS.contains(field)) {
-                throw Problem.field(field, "cannot be changed: only %s can", String.join(", ", FIELDS))
+                throw Problem.field(
+                                field,
+                                "This field cannot be changed. The fields that can are: %s.",
+                                String.join(", ", FIELDS))
                         .exception();
             }
         }
@@ -135,7 +138,7 @@ final class PoolUpdateValidator {
                         hysteresis(now, wanted, fields)));
     }
 
-    /** What it is, but less than thresholds that are lower now. */
+    /** Returns the current hysteresis, reduced if necessary to stay below the lowest new threshold. */
     private static long hysteresis(PoolTerms now, Requests.Terms wanted, Collection<String> fields) {
         long before = now.thresholds().hysteresis();
         return fields.contains("thresholds") && !wanted.thresholds().isEmpty()

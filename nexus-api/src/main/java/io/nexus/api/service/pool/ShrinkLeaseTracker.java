@@ -14,34 +14,37 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Until when somebody has an address that a pool gives up, as far as this node knows: read off its rows from time to time,
- * because only they say so. One thread reads rows, any may ask.
+ * Tracks when the last lease ends in the part that a shrinking pool gives up. Only the allocation rows hold that time,
+ * so the tracker scans the local replica periodically. One thread scans; any thread may read the results.
  */
 public final class ShrinkLeaseTracker {
-    /** Nobody has anything there, or it was not looked at yet. */
+    /** The removed part has no allocations, or has not been scanned yet. */
     public static final long UNKNOWN = 0;
-    /** Somebody has an address there without an end. */
+    /** The removed part has a permanent allocation. */
     public static final long NEVER = -1;
 
-    /** Reading takes at most this part of the time. */
+    /** The pause after a scan is at least this multiple of the scan's duration. */
     private static final int SHARE = 50;
 
     private final Map<Integer, Known> pools = new ConcurrentHashMap<>();
 
     private record Known(long lastEndMillis, long againNanos) {}
 
-    /** When the last lease ends unless it is renewed, in milliseconds; or {@link #UNKNOWN} or {@link #NEVER}. */
+    /**
+     * Returns when the last lease ends unless it is renewed, in Unix milliseconds, or {@link #UNKNOWN} or
+     * {@link #NEVER}.
+     */
     public long lastEndMillis(int instance) {
         Known known = pools.get(instance);
         return known == null ? UNKNOWN : known.lastEndMillis;
     }
 
-    /** Forgets all other pools. */
+    /** Forgets all pools except these. */
     void keep(Collection<Integer> instances) {
         pools.keySet().retainAll(instances);
     }
 
-    /** Reads the rows of what the pool gives up, unless that was done a moment ago. Blocks on disk. */
+    /** Scans the removed part, unless the pause after the previous scan has not passed. Blocks on disk. */
     void look(NodeStore store, PoolEntry pool, long pauseNanos) {
         long began = System.nanoTime();
         Known known = pools.get(pool.instance());
@@ -65,7 +68,7 @@ public final class ShrinkLeaseTracker {
         return last;
     }
 
-    /** Of units from the first on and before the end. */
+    /** Scans the units from {@code first}, inclusive, to {@code end}, exclusive. */
     private static long read(SegmentStore rows, int instance, long first, long end, long clockMillis) {
         long[] last = {UNKNOWN};
         if (first < end) {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after pools that shrink. On the node that owns a pool's segment it has the shrinking ended once nobody has anything
- * in what the pool gives up; on every node it finds out until when somebody may. One thread of its own; blocks on disk.
+ * Polls the shrinking pools. Every node tracks when the last lease in the removed part ends. Once that part is empty,
+ * the leader of the pool's segment completes the shrink. Runs on its own thread, which blocks on disk.
  */
 public final class ShrinkMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShrinkMonitor.class);
@@ -33,7 +33,11 @@ public final class ShrinkMonitor implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Threads.named("shrink-watch").scheduler();
 
-    /** @param leaving where it writes down what it finds out */
+    /**
+     * Creates the monitor.
+     *
+     * @param leaving receives the lease end times
+     */
     public ShrinkMonitor(
             NodeStore store,
             PoolDirectory directory,
@@ -62,7 +66,7 @@ public final class ShrinkMonitor implements AutoCloseable {
             leaving.keep(pools.stream().map(PoolEntry::instance).toList());
             pools.forEach(this::look);
         } catch (RuntimeException e) {
-            LOG.atWarn().setCause(e).log("pools that shrink were not looked at: the next round will");
+            LOG.atWarn().setCause(e).log("Failed to check the shrinking pools; the next round will retry");
         }
     }
 
@@ -77,7 +81,7 @@ public final class ShrinkMonitor implements AutoCloseable {
                     LOG.atInfo()
                             .addKeyValue("pool", pool.spec().id())
                             .addKeyValue("cidr", pool.spec().stayingText())
-                            .log("a pool has shrunk");
+                            .log("Pool shrink completed");
                 }
             });
         }

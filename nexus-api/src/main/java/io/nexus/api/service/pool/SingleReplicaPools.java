@@ -13,26 +13,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On which nodes pools with one replica live, and may live. Thread-safe, never blocks.
+ * Chooses the candidate nodes for a single-replica pool, and reports which node stores one. Thread-safe; never blocks.
  *
- * @param replication members of a segment of the ring, by this node's configuration
+ * @param replication the replication factor in this node's configuration
  */
 public record SingleReplicaPools(ClusterView cluster, int replication) {
 
-    /** Who says the cluster's number himself means the same as who says nothing. */
+    /** Treats a replica count that equals the cluster's replication factor as the default. */
     Requests.NewPool asCounted(Requests.NewPool asked) {
         return asked.replicas() > 1 && asked.replicas() == replication ? asked.withDefaultReplicas() : asked;
     }
 
     /**
-     * Ids of the nodes that a new pool may live on, for {@code CreatePool}: the one that is wanted, or those that answer.
+     * Returns the candidate node ids for {@code CreatePool}: the requested node, or else all nodes that are up.
      *
-     * @param wanted name or id; empty: any
+     * @param wanted a node name or id; empty for any
      */
     public List<String> nodes(PoolSpec spec, String wanted) {
         if (!spec.isLone()) {
             if (!wanted.isEmpty()) {
-                throw Problem.field("node", "only a pool with one replica lives on one node: give replicas 1 with it")
+                throw Problem.field("node", "Only a single-replica pool can be placed on a node. Set replicas to 1.")
                         .exception();
             }
             return List.of();
@@ -45,7 +45,10 @@ public record SingleReplicaPools(ClusterView cluster, int replication) {
                 : List.of(MembershipService.find(cluster, wanted).nodeId());
     }
 
-    /** Name of the node that the pool lives on; null if it has the cluster's replicas, or that is not known here yet. */
+    /**
+     * Returns the name of the node that stores the pool, or null if it is not a single-replica pool or the local
+     * topology lacks its segment.
+     */
     @Nullable
     String nodeOf(PoolEntry pool) {
         ClusterPlan plan = cluster.plan();

@@ -14,13 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells of thresholds that were crossed: counted on every node, logged by the owner of the pool's segment. That it was
- * crossed is decided in the segment's log; the log line is lost if the owner ends in just that moment, the change in the
- * watch stream is not. Called by the streams' writers; never blocks.
+ * Reports utilization thresholds that a pool crosses. Every node counts a crossing, and the leader of the pool's
+ * segment logs it. The crossing itself is part of the replicated state, so the watch event survives a leader crash that
+ * loses the log line. Called on the replicas' writer threads; never blocks.
  */
 public final class UtilizationAlerts implements StorePoolDirectory.CrossingListener {
     private static final Logger LOG = LoggerFactory.getLogger(UtilizationAlerts.class);
-    /** Those that are full first. */
+    /** The forecast gauge covers this many pools, those that will be full soonest. */
     private static final int FORECASTS_MAX = 100;
 
     private final Meters meters;
@@ -33,7 +33,7 @@ public final class UtilizationAlerts implements StorePoolDirectory.CrossingListe
         this.selfId = selfId;
     }
 
-    /** The gauges of thresholds and forecasts. */
+    /** Registers the threshold and forecast gauges. */
     public void register(PoolDirectory pools) {
         meters.family(MetricNames.POOL_THRESHOLD, samples -> {
             for (PoolEntry entry : pools.all()) {
@@ -69,6 +69,6 @@ public final class UtilizationAlerts implements StorePoolDirectory.CrossingListe
                 .addKeyValue("threshold", to > from ? to : from)
                 .addKeyValue("allocated", use.allocated())
                 .addKeyValue("size", use.size())
-                .log(to > from ? "a pool fills: it crossed a threshold" : "a pool is below a threshold again");
+                .log(to > from ? "Pool utilization rose above a threshold" : "Pool utilization fell below a threshold");
     }
 }

@@ -1,19 +1,19 @@
 package io.nexus.api.service.record;
 
-/** One field of a kind of record. */
+/** The name and type of one field of a record. */
 public record RecordField(String name, Type type) {
     public enum Type {
-        /** Up to 256 characters. */
+        /** Text of up to 256 characters. */
         TEXT,
-        /** The id of a subscriber; kept as allocations have it. */
+        /** A subscriber id, stored in the same form as in allocations. */
         SUBSCRIBER,
-        /** Six octets; kept as lower case with colons. */
+        /** A MAC address of six octets, stored in lower case with colons. */
         MAC,
-        /** A whole number, not negative. */
+        /** A non-negative integer. */
         COUNT,
-        /** Unix seconds; 0: not known. */
+        /** Unix seconds; 0 if unknown. */
         TIME,
-        /** Texts by name. */
+        /** A map from names to texts. */
         MAP
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of records, and what is in them, as {@code nexus.v1} spells it. */
+/** The kinds of records and their fields, named as in {@code nexus.v1}. */
 public enum RecordKind {
     SUBSCRIBER(
             "c/",
@@ -54,22 +54,25 @@ public enum RecordKind {
         this.fields = List.of(fields);
     }
 
-    /** All but the id and the version. */
+    /** Returns all fields except the id and the version. */
     public List<RecordField> fields() {
         return fields;
     }
 
-    /** The key of a record in the replica. Part of the durable format. A subscriber's id is in it as allocations have it. */
+    /**
+     * Returns the storage key of a record, which is part of the durable format. A subscriber id has the same form in it
+     * as in allocations.
+     */
     public String key(String id) {
         return prefix + (this == DEVICE ? id : Ids.subscriber(id));
     }
 
-    /** The inverse of key; null if the key is of another kind. */
+    /** Returns the id in a storage key, or null if the key belongs to another kind. */
     public @Nullable String id(String key) {
         return key.startsWith(prefix) ? key.substring(prefix.length()) : null;
     }
 
-    /** For messages. */
+    /** Returns the lower-case name that messages and conflict reports use. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

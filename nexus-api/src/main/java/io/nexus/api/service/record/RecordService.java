@@ -31,13 +31,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Subscriber configurations, sessions and devices: answered and written by this node alone, whatever the others do.
- * Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
+ * Reads and writes subscriber, session and device records. Both use only the local replica, so they need no quorum;
+ * writes replicate asynchronously. Thread-safe; never blocks. Futures fail with
+ * {@link io.nexus.api.error.ProblemException}.
  */
 public final class RecordService {
-    /** As a version to match: whatever it is, but the record must exist. */
+    /** The {@code ifMatch} value that matches any version of an existing record. */
     private static final String ANY = "*";
-    /** Only if there is no such record. */
+    /** The {@code ifMatch} value that matches only if the record does not exist. */
     public static final String NONE = "none";
 
     private static final long AWAITED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -50,8 +51,10 @@ public final class RecordService {
     private final BooleanSupplier serves;
 
     /**
-     * @param readers may block on disk
-     * @param serves false while this node belongs to no cluster: nobody would ever hear of what is written
+     * Creates the service.
+     *
+     * @param readers runs reads, which may block on disk
+     * @param serves false until this node has joined a cluster, because a write would not be replicated before that
      */
     public RecordService(Records records, Executor readers, BooleanSupplier serves) {
         this.records = records;
@@ -61,9 +64,9 @@ public final class RecordService {
     }
 
     /**
-     * Which write of a record it is.
+     * Identifies one write of a record.
      *
-     * @param text unique, and later ones sort after earlier ones
+     * @param text unique; later versions sort after earlier ones
      */
     public record Version(String text, String nodeId, long updatedMillis) {
         static Version of(Revision revision) {
@@ -76,17 +79,17 @@ public final class RecordService {
         }
     }
 
-    /** One record. The values are of the types that {@link RecordField.Type} names. */
+    /** One record. The field values have the types that {@link RecordField.Type} describes. */
     public record View(RecordKind kind, String id, Map<String, Object> fields, Version version) {}
 
     /**
-     * What this node knows of a record.
+     * The result of reading a record from the local replica.
      *
-     * @param view null: no such record, see {@link #existing}
-     * @param answeredBy node id
+     * @param view null if the record does not exist; see {@link #existing}
+     * @param answeredBy the id of this node
      */
     public record Read(RecordKind kind, String id, @Nullable View view, ReadPosition asOf, String answeredBy) {
-        /** Throws {@link io.nexus.api.error.ProblemException} if there is none. */
+        /** Returns the record, or throws {@link io.nexus.api.error.ProblemException} if it does not exist. */
         public View existing() {
             if (view == null) {
                 throw missing(kind, id, asOf).exception();
@@ -94,22 +97,32 @@ public final class RecordService {
             return view;
         }
 
-        /** Why there is no view. */
+        /** Returns the error that reports the record as missing. */
         public Problem absence() {
             return missing(kind, id, asOf);
         }
     }
 
-    /** @param created false: it existed, and was replaced */
+    /**
+     * The result of a write.
+     *
+     * @param created false if an existing record was replaced
+     */
     public record Put(View view, boolean created) {}
 
     /**
-     * @param more there are records after these
-     * @param answeredBy node id
+     * One page of a listing.
+     *
+     * @param more true if further records follow
+     * @param answeredBy the id of this node
      */
     public record Page(List<View> views, boolean more, ReadPosition asOf, String answeredBy) {}
 
-    /** @param lostJson null if the write that lost was a deletion */
+    /**
+     * A write that lost against a concurrent one.
+     *
+     * @param lostJson null if the losing write was a deletion
+     */
     public record Overwritten(
             RecordKind kind,
             String id,
@@ -121,7 +134,7 @@ public final class RecordService {
     /**
      * Writes a whole record.
      *
-     * @param ifMatch only over this version, or over {@link #NONE}; empty: whatever is there
+     * @param ifMatch the expected version, {@code *} or {@link #NONE}; empty for an unconditional write
      */
     public CompletableFuture<Put> put(
             RecordKind kind, String id, Map<String, Object> given, String ifMatch, long deadlineNanos) {
@@ -140,7 +153,7 @@ public final class RecordService {
         });
     }
 
-    /** Fails with NO_SUCH_RECORD if it does not exist here. */
+    /** Deletes a record. Fails with NO_SUCH_RECORD if the local replica does not have it. */
     public CompletableFuture<Version> delete(RecordKind kind, String id, String ifMatch, long deadlineNanos) {
         return guarded(() -> {
             String key = kind.key(RecordValidator.id(id));
@@ -157,12 +170,12 @@ public final class RecordService {
         });
     }
 
-    /** Fails with NO_SUCH_RECORD if it does not exist here. */
+    /** Reads a record. Fails with NO_SUCH_RECORD if the local replica does not have it. */
     public CompletableFuture<View> get(RecordKind kind, String id) {
         return read(kind, id).thenApply(Read::existing);
     }
 
-    /** Fails with NODE_STARTING if it is not here, and may be on its way. */
+    /** Reads a record. Fails with NODE_STARTING if it is missing and the local replica is still incomplete. */
     public CompletableFuture<Read> read(RecordKind kind, String id) {
         return reading(() -> {
             ReadPosition asOf = ReadPosition.of(records);
@@ -175,10 +188,10 @@ public final class RecordService {
     }
 
     /**
-     * The same, for a caller who knows of a write: it is waited for a moment. Fails with STALE_READ if neither it nor a later
-     * one has come here by then.
+     * Reads a record after waiting briefly for a given write. Fails with STALE_READ if neither that write nor a later
+     * one arrives in time.
      *
-     * @param atLeast version of the write; empty: none
+     * @param atLeast the version of the write; empty for none
      */
     public CompletableFuture<Read> read(RecordKind kind, String id, String atLeast) {
         if (atLeast.isEmpty()) {
@@ -191,7 +204,7 @@ public final class RecordService {
                         throw Problem.retry(
                                         Reason.STALE_READ,
                                         Duration.ofSeconds(1),
-                                        "this node has not heard of version %s of %s %s yet: try again, or ask another node",
+                                        "This node has not received version %s of %s %s yet. Try again, or use another node.",
                                         atLeast,
                                         kind.word(),
                                         id)
@@ -204,7 +217,7 @@ public final class RecordService {
     private static AwaitedWrites.Write write(RecordKind kind, String id, String version) {
         Matcher parts = VERSION.matcher(version);
         if (!parts.matches()) {
-            throw Problem.field("at_least", "must be the version of a record, as it was answered")
+            throw Problem.field("at_least", "The value must be a record version from an earlier response.")
                     .exception();
         }
         long hlc = Long.parseUnsignedLong(parts.group(1), 16);
@@ -212,11 +225,11 @@ public final class RecordService {
     }
 
     /**
-     * Records in the order of their ids. Fails with NODE_STARTING while some may be on their way to this node.
+     * Lists records in id order. Fails with NODE_STARTING while the local replica is incomplete.
      *
-     * @param prefix of the ids; empty: all
-     * @param after only ids after this one; empty: from the first
-     * @param limit 0: the default
+     * @param prefix an id prefix; empty for all records
+     * @param after the id after which the page starts; empty for the first page
+     * @param limit 0 for the default
      */
     public CompletableFuture<Page> list(RecordKind kind, String prefix, String after, long limit) {
         return reading(() -> {
@@ -233,14 +246,18 @@ public final class RecordService {
         });
     }
 
-    /** @param limit 0: the default */
+    /**
+     * Lists writes that lost against concurrent ones.
+     *
+     * @param limit 0 for the default
+     */
     public CompletableFuture<List<Overwritten>> conflicts(long limit) {
         return reading(() -> records.conflicts(RecordValidator.limit(limit)).stream()
                 .map(RecordService::overwritten)
                 .toList());
     }
 
-    /** A disk that does not answer in time may still have the write. */
+    /** A write that times out may still reach the disk, so its outcome is unknown. */
     private CompletableFuture<Records.Written> write(long deadlineNanos, RecordWrite write) {
         return records.write(write)
                 .orTimeout(Math.max(1, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS)
@@ -248,7 +265,8 @@ public final class RecordService {
                         thrown instanceof TimeoutException
                                 ? Problem.of(
                                                 Reason.OUTCOME_UNKNOWN,
-                                                "this node's disk has not confirmed it in time: read the record")
+                                                "This node's disk did not confirm the write in time. Read the record to see whether it was"
+                                                        + " applied.")
                                         .exception()
                                 : thrown));
     }
@@ -258,12 +276,12 @@ public final class RecordService {
             throw Problem.retry(
                             Reason.NODE_STARTING,
                             Duration.ofSeconds(1),
-                            "this node is not in a cluster yet; why, says: nexus status")
+                            "This node has not joined a cluster yet. Run `nexus status` for details.")
                     .exception();
         }
     }
 
-    /** Before anything is said not to exist. */
+    /** Throws unless the local replica is complete. Call this before reporting that a record does not exist. */
     private void requireAll() {
         requireCluster();
         records.freshness().requireComplete();
@@ -288,10 +306,10 @@ public final class RecordService {
                 return kind;
             }
         }
-        throw new IllegalStateException("no kind of record has the key " + key);
+        throw new IllegalStateException("The key belongs to no record kind: " + key);
     }
 
-    /** A revision that is no tombstone, as callers see it. */
+    /** Converts a revision, which must not be a tombstone, to the form that callers see. */
     public static View view(Revision revision) {
         return view(kindOf(revision.key()), revision);
     }
@@ -311,7 +329,7 @@ public final class RecordService {
         if (!ifMatch.isEmpty() && !any && !ifMatch.equals(version)) {
             throw Problem.of(
                             Reason.VERSION_MISMATCH,
-                            "%s %s has %s on this node, not the version given: read it again",
+                            "The %s record %s has %s on this node, which does not match the expected version. Read it again.",
                             kind.word(),
                             id,
                             before == null ? "no version" : "version " + version)
@@ -323,7 +341,7 @@ public final class RecordService {
         long staleness = asOf.stalenessMillis();
         return Problem.of(
                 Reason.NO_SUCH_RECORD,
-                "this node knows no %s %s; what it knows is %s (%s)",
+                "This node has no %s record %s. Its replica is %s (%s).",
                 kind.word(),
                 id,
                 staleness < 0 ? "of unknown age" : "at most " + staleness + " ms old",

@@ -9,13 +9,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a record may contain. Everything wrong is a {@code ProblemException} that names the field. Pure. */
+/**
+ * Validates and normalizes the fields of a record. An invalid value throws a {@code ProblemException} that names the
+ * field. Stateless.
+ */
 final class RecordValidator {
     static final int TEXT_MAX = 256;
     static final int ENTRIES_MAX = 64;
     static final int NAME_MAX = 64;
     static final int VALUE_MAX = 1_024;
-    /** So that the longest page fits in one message. */
+    /** Keeps the largest page within one message. */
     static final int RECORD_BYTES_MAX = 8 << 10;
 
     static final int PAGE_MAX = 1_000;
@@ -31,7 +34,7 @@ final class RecordValidator {
         return id;
     }
 
-    /** Without what says nothing: empty texts and maps, zeros. */
+    /** Validates the fields, and drops empty texts, empty maps and zeros. */
     static Map<String, Object> fields(RecordKind kind, Map<String, Object> given) {
         Map<String, Object> kept = new TreeMap<>();
         for (RecordField field : kind.fields()) {
@@ -56,10 +59,10 @@ final class RecordValidator {
 
     private static @Nullable String text(String field, String text, int max) {
         if (text.length() > max) {
-            throw wrong(field, "has %d characters, at most %d are possible", text.length(), max);
+            throw wrong(field, "The text has %d characters, but the limit is %d.", text.length(), max);
         }
         if (text.chars().anyMatch(Character::isISOControl)) {
-            throw wrong(field, "has a control character");
+            throw wrong(field, "The text must not contain control characters.");
         }
         return text.isEmpty() ? null : text;
     }
@@ -82,20 +85,20 @@ final class RecordValidator {
 
     private static @Nullable Long number(String field, long number) {
         if (number < 0) {
-            throw wrong(field, "%d is negative", number);
+            throw wrong(field, "The value must not be negative, but is %d.", number);
         }
         return number == 0 ? null : number;
     }
 
     private static @Nullable Map<String, String> map(String field, Map<?, ?> entries) {
         if (entries.size() > ENTRIES_MAX) {
-            throw wrong(field, "has %d entries, at most %d are possible", entries.size(), ENTRIES_MAX);
+            throw wrong(field, "The map has %d entries, but the limit is %d.", entries.size(), ENTRIES_MAX);
         }
         Map<String, String> kept = new TreeMap<>();
         entries.forEach((name, value) -> {
             String key = text(field, String.valueOf(name), NAME_MAX);
             if (key == null) {
-                throw wrong(field, "has an entry without a name");
+                throw wrong(field, "Every entry must have a name.");
             }
             String text = text(field, String.valueOf(value), VALUE_MAX);
             kept.put(key, text == null ? "" : text);
@@ -108,7 +111,7 @@ final class RecordValidator {
         if (value.length > RECORD_BYTES_MAX) {
             throw Problem.of(
                             Reason.MESSAGE_TOO_LARGE,
-                            "the record has %d bytes as JSON, at most %d are possible",
+                            "The record has %d bytes as JSON, but the limit is %d.",
                             value.length,
                             RECORD_BYTES_MAX)
                     .exception();
@@ -118,7 +121,7 @@ final class RecordValidator {
 
     static int limit(long limit) {
         if (limit < 0 || limit > PAGE_MAX) {
-            throw wrong("limit", "%d is not between 1 and %d", limit, PAGE_MAX);
+            throw wrong("limit", "%d is not between 1 and %d.", limit, PAGE_MAX);
         }
         return limit == 0 ? PAGE : (int) limit;
     }

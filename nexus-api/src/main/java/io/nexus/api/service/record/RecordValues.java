@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A record's fields as they are stored: JSON with sorted names, so that what a node of another version wrote stays
- * readable. Part of the durable format. Thread-safe.
+ * Encodes a record's fields for storage, as JSON with sorted keys, so that nodes of different versions can read each
+ * other's records. This is part of the durable format. Thread-safe.
  */
 final class RecordValues {
     private static final ObjectMapper JSON = new ObjectMapper()
@@ -24,7 +24,7 @@ final class RecordValues {
         try {
             return JSON.writeValueAsBytes(fields);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("texts, numbers and maps are always JSON", e);
+            throw new IllegalStateException("A record cannot be encoded as JSON.", e);
         }
     }
 
@@ -32,7 +32,7 @@ final class RecordValues {
         try {
             return JSON.readValue(bytes, new TypeReference<TreeMap<String, Object>>() {});
         } catch (IOException e) {
-            throw new IllegalStateException("a stored record is not JSON", e);
+            throw new IllegalStateException("A stored record is not valid JSON.", e);
         }
     }
 }

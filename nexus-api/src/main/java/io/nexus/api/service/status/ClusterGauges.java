@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The gauges about pools, nodes and segments: computed when they are asked for. Those of the feed are its own. */
+/** Registers the gauges for pools, nodes, segments and the store. Each is computed when it is scraped. */
 public final class ClusterGauges {
     private ClusterGauges() {}
 
@@ -68,7 +68,7 @@ public final class ClusterGauges {
         meters.gauge(MetricNames.STORE_SUBSCRIBERS, store::subscribersInMemory);
     }
 
-    /** Every node is there, also with no pool. */
+    /** Counts the pools that each node leads, including nodes that lead none. */
     private static Map<String, Integer> poolsByOwner(ClusterService cluster) {
         Map<String, String> names = cluster.nodes().stream()
                 .map(NodeStatus::node)

@@ -23,9 +23,9 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What this node knows of the cluster, for people and dashboards. Thread-safe; reads memory only. */
+/** Reports this node's view of the cluster to operators and dashboards. Thread-safe; reads only memory. */
 public final class ClusterService {
-    /** A copy older than this is shown as stale: many times what a healthy feed needs. */
+    /** A replica with more staleness is shown as stale. A healthy feed stays far below this. */
     private static final long STALE_MILLIS = 10_000;
 
     private final Sources sources;
@@ -34,9 +34,9 @@ public final class ClusterService {
     private final long startNanos;
 
     /**
-     * Where the answers come from.
+     * The components that the status is read from.
      *
-     * @param intact false for a segment whose copy here is suspect or being replaced
+     * @param intact false for a segment whose local replica is suspect or being replaced
      */
     public record Sources(
             ClusterView cluster,
@@ -48,8 +48,10 @@ public final class ClusterService {
             IntPredicate intact) {}
 
     /**
-     * @param version of the software
-     * @param nanoClock {@link System#nanoTime}; uptime counts from now
+     * Creates the service.
+     *
+     * @param version the software version
+     * @param nanoClock normally {@link System#nanoTime}; uptime counts from this call
      */
     public ClusterService(Sources sources, String version, LongSupplier nanoClock) {
         this.sources = sources;
@@ -58,16 +60,16 @@ public final class ClusterService {
         this.startNanos = nanoClock.getAsLong();
     }
 
-    /** Of the software. */
+    /** Returns the software version. */
     public String version() {
         return version;
     }
 
     /**
-     * Everything in one.
+     * The status of the whole cluster.
      *
-     * @param segments the meta group first
-     * @param moves seats on their way
+     * @param segments starts with the meta group
+     * @param moves the replica moves in progress
      */
     public record Status(
             String nodeId,
@@ -85,15 +87,15 @@ public final class ClusterService {
             NodeEntry node, Liveness liveness, int segmentsLed, int segmentsHosted, NodeStanding standing) {}
 
     /**
-     * One group and this node's copy of its segment.
+     * The status of one segment's Raft group and local replica.
      *
-     * @param owner node id, null while unknown
-     * @param role owner, member or follower
-     * @param stalenessMillis -1: unknown
+     * @param owner the leader's node id; null if unknown
+     * @param role "owner" (leader), "member" (other voting replica) or "follower" (read replica)
+     * @param stalenessMillis -1 if unknown
      * @param condition live, stale, catching-up, installing, suspect, superseded or stopped
-     * @param digest of the rows, hex
-     * @param upstream node id that this node follows in the stream; null where its own log writes it
-     * @param lag steps that another node said to have and this one has not
+     * @param digest the digest of the rows, in hex
+     * @param upstream the id of the node that feeds this replica; null if the local Raft log does
+     * @param lag the number of change sets that another node has reported and this one lacks
      */
     public record SegmentStatus(
             int segment,
@@ -111,15 +113,19 @@ public final class ClusterService {
             @Nullable String upstream,
             long lag) {}
 
-    /** @param segments by number: those of the ring, then the lone ones */
+    /**
+     * The hash ring.
+     *
+     * @param segments in numeric order: the ring's segments, then the single-replica segments
+     */
     public record Hashring(long version, int virtualNodes, int segmentCount, List<RingSegment> segments) {}
 
     /**
-     * One arc of the ring, or a lone segment, which has none.
+     * A segment with its arc of the ring. A single-replica segment has no arc.
      *
-     * @param arcStart first position of the arc, unsigned
-     * @param arcEnd first position after it; 0 where the circle closes
-     * @param members node ids, preferred owner first
+     * @param arcStart the first position of the arc, unsigned
+     * @param arcEnd the first position after the arc; 0 where the ring wraps around
+     * @param members the node ids of the voting replicas, preferred leader first
      */
     public record RingSegment(
             int segment,

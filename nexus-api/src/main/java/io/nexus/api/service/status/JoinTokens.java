@@ -6,7 +6,10 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** Tokens for joins: 128 random bits, in hex; only their SHA-256 is kept, which tells nothing of so many bits. */
+/**
+ * Generates and hashes join tokens. A token is 128 random bits in hex. The cluster stores only its SHA-256 hash, from
+ * which so long a token cannot be recovered.
+ */
 final class JoinTokens {
     private static final int BYTES = 16;
 
@@ -23,7 +26,7 @@ final class JoinTokens {
             byte[] text = token.strip().getBytes(StandardCharsets.UTF_8);
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("The JDK does not provide SHA-256.", e);
         }
     }
 }

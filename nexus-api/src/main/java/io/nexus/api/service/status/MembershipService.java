@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What operators and new nodes ask of the cluster's roster. The meta group decides; the placement then acts on it.
- * Thread-safe, never blocks; futures fail with a {@code ProblemException}.
+ * Handles membership requests: join tokens, joins, drains, leaves and removals. The meta group records each change, and
+ * replica placement then acts on it. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
 public final class MembershipService {
     private static final Duration TOKEN_LIFE = Duration.ofHours(1);
@@ -43,7 +43,9 @@ public final class MembershipService {
     private final NodeEntry self;
 
     /**
-     * @param replication members of a segment by this node's configuration
+     * Creates the service.
+     *
+     * @param replication the replication factor in this node's configuration
      * @param self this node with its configured addresses
      */
     public MembershipService(
@@ -62,15 +64,28 @@ public final class MembershipService {
         this.clock = clock;
     }
 
-    /** @param token tells it to whoever asked, once */
+    /**
+     * A new join token.
+     *
+     * @param token the secret, which is shown only in this response
+     */
     public record Issued(String token, long expiresMillis) {}
 
-    /** @param peers peer addresses of the nodes that can tell the plan */
+    /**
+     * The result of a join.
+     *
+     * @param peers the peer addresses from which the new node can fetch the topology
+     */
     public record Joined(String clusterId, List<String> peers) {}
 
+    /** A node with its new membership state. */
     public record Marked(NodeEntry node, NodeStanding standing) {}
 
-    /** @param ttlSeconds 0: an hour */
+    /**
+     * Creates a join token.
+     *
+     * @param ttlSeconds 0 for one hour
+     */
     public CompletableFuture<Issued> createToken(long ttlSeconds, long deadlineNanos) {
         return createToken(ttlSeconds, Idempotency.NONE, deadlineNanos);
     }
@@ -78,7 +93,7 @@ public final class MembershipService {
     public CompletableFuture<Issued> createToken(long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
         Duration life = ttlSeconds == 0 ? TOKEN_LIFE : Duration.ofSeconds(ttlSeconds);
         if (life.isNegative() || life.compareTo(TOKEN_LIFE_MAX) > 0) {
-            throw Problem.field("ttl_seconds", "%d is not between 1 and %d", ttlSeconds, TOKEN_LIFE_MAX.toSeconds())
+            throw Problem.field("ttl_seconds", "%d is not between 1 and %d.", ttlSeconds, TOKEN_LIFE_MAX.toSeconds())
                     .exception();
         }
         String token = JoinTokens.draw();
@@ -88,7 +103,7 @@ public final class MembershipService {
                 .call("create token", "", idempotency, deadlineNanos, hash)
                 .submit(new IssueToken(hash, expires))
                 .thenApply(decided -> {
-                    // A caller's retry has drawn another token, and the cluster cannot show the first one again.
+                    // A retry has generated another token, and the cluster cannot show the first one again.
                     if (decided.outcome() instanceof Outcome.Rejected rejected
                             && rejected.reason() == Reason.REQUEST_ID_REUSED) {
                         throw Problem.of(
@@ -102,8 +117,10 @@ public final class MembershipService {
     }
 
     /**
-     * @param settings of the new node's configuration
-     * @param members of a segment by that configuration
+     * Admits a new node if its token is valid and its configuration matches the cluster.
+     *
+     * @param settings the immutable settings in the new node's configuration
+     * @param members the replication factor in that configuration
      * @param supportedLevel the highest feature level of the new node's build
      */
     public CompletableFuture<Joined> join(
@@ -117,7 +134,7 @@ public final class MembershipService {
         if (supportedLevel < plan.featureLevel()) {
             throw Problem.of(
                             Reason.MEMBERSHIP_REFUSED,
-                            "node %s supports only feature level %d, but the cluster is at level %d: upgrade the node first",
+                            "Node %s supports only feature level %d, but the cluster is at level %d. Upgrade the node first.",
                             node.name(),
                             supportedLevel,
                             plan.featureLevel())
@@ -127,7 +144,7 @@ public final class MembershipService {
                 ImmutableSettings.of(plan).differences(settings)) {
             throw Problem.field(
                             "settings",
-                            "%s is %s in this cluster but %s on the new node: give it the same",
+                            "%s is %s in this cluster but %s on the new node. Configure the same value on the new node.",
                             difference.key(),
                             difference.ours(),
                             difference.other())
@@ -136,7 +153,8 @@ public final class MembershipService {
         if (members != replication) {
             throw Problem.field(
                             "replication",
-                            "hashring.replication is %d in this cluster but %d on the new node: give it the same",
+                            "hashring.replication is %d in this cluster but %d on the new node. Configure the same"
+                                    + " value on the new node.",
                             replication,
                             members)
                     .exception();
@@ -165,7 +183,7 @@ public final class MembershipService {
         throw Problem.retry(
                         Reason.NODE_STARTING,
                         Duration.ofSeconds(1),
-                        "the cluster has not recorded the new address of node %s yet",
+                        "The cluster has not recorded the new address of node %s yet. Try again.",
                         recorded.name())
                 .exception();
     }
@@ -176,15 +194,15 @@ public final class MembershipService {
             if (node.onLoopback() && !other.onLoopback()) {
                 throw Problem.field(
                                 "raft_addr",
-                                "%s is where the other nodes do not reach it: set cluster.advertise_host on the new node",
+                                "The other nodes cannot reach %s. Set cluster.advertise_host on the new node.",
                                 node.raftAddr())
                         .exception();
             }
             if (!node.onLoopback() && other.onLoopback()) {
                 throw Problem.of(
                                 Reason.MEMBERSHIP_REFUSED,
-                                "node %s is known as %s, where a node on another machine cannot reach it: restart that"
-                                        + " node with cluster.advertise_host set, then join again",
+                                "Node %s advertises %s, which a node on another machine cannot reach. Restart that node"
+                                        + " with cluster.advertise_host set, then join again.",
                                 other.name(),
                                 other.raftAddr())
                         .exception();
@@ -217,7 +235,7 @@ public final class MembershipService {
                 : mark(call, entry, now, NodeStanding.LEAVING);
     }
 
-    /** Refused while the node answers this one. */
+    /** Removes a dead node. Fails while this node sees it as up. */
     public CompletableFuture<Marked> remove(String node, long deadlineNanos) {
         return remove(node, Idempotency.NONE, deadlineNanos);
     }
@@ -227,7 +245,7 @@ public final class MembershipService {
         if (cluster.liveness(entry.nodeId()).state() == State.UP) {
             throw Problem.of(
                             Reason.MEMBERSHIP_REFUSED,
-                            "node %s is not dead, it answers: let it leave, or stop it first",
+                            "Node %s is still running. Use `nexus leave`, or stop the node first.",
                             entry.name())
                     .exception();
         }
@@ -250,7 +268,11 @@ public final class MembershipService {
         return find(cluster, node);
     }
 
-    /** @param node name, id or address; empty: the one that answers */
+    /**
+     * Finds a node in the topology.
+     *
+     * @param node a name, id or address; empty for this node
+     */
     public static NodeEntry find(ClusterView cluster, String node) {
         List<NodeEntry> nodes = cluster.plan().nodes();
         String wanted = node.isEmpty() ? cluster.selfId() : node;
@@ -262,7 +284,7 @@ public final class MembershipService {
                 .findFirst()
                 .orElseThrow(() -> Problem.field(
                                 "node",
-                                "\"%s\" is no node of this cluster, they are: %s",
+                                "\"%s\" is not a node of this cluster. The nodes are: %s.",
                                 wanted,
                                 String.join(
                                         ", ",

@@ -21,7 +21,7 @@ import io.nexus.api.v1.RenewRequest;
 import io.nexus.api.v1.RenewResponse;
 import org.jspecify.annotations.Nullable;
 
-/** {@code nexus.v1.AllocationService}. A lookup that finds nothing is an answer with {@code found = false}, no error. */
+/** Serves {@code nexus.v1.AllocationService}. A lookup that finds nothing succeeds with {@code found = false}. */
 public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationServiceImplBase {
     private final AllocationService allocations;
     private final LookupService lookups;

@@ -18,13 +18,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One caller's stream of calls. Replies gather while the writer is busy or the caller does not read, and leave in batches;
- * they are never more than the calls that were read, and no further calls are read beyond a limit.
+ * Serves one client's stream of calls. Replies queue up while the writer is busy or the client is not reading, and are
+ * sent in batches. The queue is bounded, because the stream stops reading calls while too many are in flight.
  *
- * <p>Threads: calls arrive on the event loop, replies on any thread, and leave on the writer, by one thread at a time.
+ * <p>Calls arrive on the event loop and complete on any thread. Only the writer task sends replies, and it never runs
+ * concurrently with itself.
  */
 final class CallStream implements StreamObserver<CallBatch> {
-    /** In one message: of about 200 bytes each, so that a message stays below what a client takes by default. */
+    /** A reply has about 200 bytes, so a batch stays below a client's default message size limit. */
     private static final int REPLIES_MAX = 256;
 
     private static final int LOOKUPS_IN_TASK = 32;
@@ -36,17 +37,17 @@ final class CallStream implements StreamObserver<CallBatch> {
     private final Runnable ended;
 
     private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
-    /** Calls that were read and whose replies have not left. */
+    /** The number of calls that were read and whose replies have not been sent. */
     private final AtomicInteger open = new AtomicInteger();
 
     private final CoalescingTask writing;
-    /** The next message was not asked for, because there is enough to do. */
+    /** True while the next message has not been requested because too many calls are in flight. */
     private volatile boolean pausing;
 
     private volatile boolean noMore;
     private volatile @Nullable Problem end;
     private volatile boolean cancelled;
-    /** Of the writer. */
+    /** Confined to the writer task. */
     private boolean over;
 
     CallStream(
@@ -55,13 +56,13 @@ final class CallStream implements StreamObserver<CallBatch> {
         this.calls = calls;
         this.means = means;
         this.ended = ended;
-        this.writing = new CoalescingTask(means.writer(), this::write, () -> {}); // no writer, no node: nobody hears it
+        this.writing = new CoalescingTask(means.writer(), this::write, () -> {}); // rejected only at shutdown
         out.disableAutoRequest();
         out.setOnReadyHandler(writing::wake);
         out.setOnCancelHandler(this::cancel);
     }
 
-    /** Reads the first message. */
+    /** Requests the first message. */
     void begin() {
         out.request(1);
     }
@@ -76,7 +77,7 @@ final class CallStream implements StreamObserver<CallBatch> {
         if (count == 0 || count > means.limits().callsInMessage()) {
             end(Problem.field(
                     "calls",
-                    "has %d calls; 1 to %d may be in one message",
+                    "The message has %d calls, but must have 1 to %d.",
                     count,
                     means.limits().callsInMessage()));
             return;
@@ -98,11 +99,11 @@ final class CallStream implements StreamObserver<CallBatch> {
             out.request(1);
         } else {
             pausing = true;
-            writing.wake(); // what was in the way may be gone by now
+            writing.wake(); // the writer may have drained the replies before the flag was set
         }
     }
 
-    /** Many on one thread: handing each over would cost more than it takes. */
+    /** Runs several lookups in one task, because a thread handoff costs more than a lookup. */
     private void lookUp(List<Call> lookups, long arrivedNanos) {
         try {
             means.lookups().execute(() -> lookups.forEach(call -> make(call, arrivedNanos)));
@@ -126,7 +127,7 @@ final class CallStream implements StreamObserver<CallBatch> {
         writing.wake();
     }
 
-    /** The caller sends no more; what it sent is answered. */
+    /** Handles the client's half-close. The calls already read still get their replies. */
     @Override
     public void onCompleted() {
         noMore = true;
@@ -144,7 +145,7 @@ final class CallStream implements StreamObserver<CallBatch> {
         writing.wake();
     }
 
-    /** The node stops: what was read is answered, what comes is not read. */
+    /** Stops reading at node shutdown. The calls already read still get their replies. */
     void stop(Problem why) {
         end(why);
     }
@@ -155,7 +156,7 @@ final class CallStream implements StreamObserver<CallBatch> {
         writing.wake();
     }
 
-    /* --------------- the writer --------------- */
+    /* Writer task */
 
     private void write() {
         while (!over && !cancelled && out.isReady() && !replies.isEmpty()) {

@@ -9,15 +9,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Answers a unary call with what a future brings, on the thread that completes it. */
+/** Completes a unary gRPC call from a future, on the thread that completes the future. */
 final class Calls {
     private Calls() {}
 
-    /** @param call may throw a {@link ProblemException} for input that cannot even be passed on */
+    /**
+     * Starts the call and sends its result or error.
+     *
+     * @param call may throw a {@link ProblemException} for invalid input
+     */
     static <T, R> void answer(
             StreamObserver<R> observer, Supplier<CompletableFuture<T>> call, Function<? super T, R> response) {
         if (observer instanceof ServerCallStreamObserver<R> server) {
-            // An answer for a caller who hung up is dropped, not thrown.
+            // With a cancel handler, gRPC drops the response to a cancelled call and does not throw.
             server.setOnCancelHandler(() -> {});
         }
         CompletableFuture<T> future;
@@ -26,7 +30,7 @@ final class Calls {
         } catch (ProblemException e) {
             future = CompletableFuture.failedFuture(e);
         }
-        // The answer is all that this is for: nobody waits for the end of the chain.
+        // The handler sends the response, so the resulting future is not needed.
         CompletableFuture<Void> unused = future.thenApply(response).handle((message, thrown) -> {
             if (thrown != null) {
                 observer.onError(GrpcErrors.of(Problems.of(thrown)));

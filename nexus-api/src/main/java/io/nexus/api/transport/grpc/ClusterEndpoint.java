@@ -25,7 +25,7 @@ import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code nexus.v1.ClusterService}. */
+/** Serves {@code nexus.v1.ClusterService}. */
 public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
     private final ClusterService cluster;
     private final MembershipService membership;
@@ -64,7 +64,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         List<String> all = List.of(
                 entry.nodeId(), entry.name(), entry.peerAddr(), entry.raftAddr(), entry.grpcAddr(), entry.httpAddr());
         if (all.stream().anyMatch(String::isBlank)) {
-            throw Problem.field("address", "a new node says its id, its name and all its addresses")
+            throw Problem.field("address", "A joining node must send its id, its name and all its addresses.")
                     .exception();
         }
         return entry;

@@ -12,7 +12,7 @@ import io.nexus.api.metrics.MetricNames;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Gives every call a deadline of {@link System#nanoTime}: the caller's, bounded, or the default. */
+/** Gives every call a {@link System#nanoTime} deadline: the client's, capped at the maximum, or else the default. */
 public final class DeadlineInterceptor implements ServerInterceptor {
     private static final Context.Key<Long> DEADLINE_NANOS = Context.key("nexus-deadline-nanos");
 
@@ -26,11 +26,11 @@ public final class DeadlineInterceptor implements ServerInterceptor {
         this.meters = meters;
     }
 
-    /** Of the call that this thread is starting. */
+    /** Returns the deadline of the call that the current thread is handling. */
     static long deadlineNanos() {
         Long deadline = DEADLINE_NANOS.get();
         if (deadline == null) {
-            throw new IllegalStateException("DeadlineInterceptor is not installed");
+            throw new IllegalStateException("DeadlineInterceptor is not installed.");
         }
         return deadline;
     }
@@ -39,7 +39,7 @@ public final class DeadlineInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Deadline given = Context.current().getDeadline();
-        // A watch has no end and hence no deadline.
+        // Streaming calls such as a watch normally have no deadline, so they are not counted.
         if (given == null && call.getMethodDescriptor().getType().serverSendsOneMessage()) {
             meters.counter(MetricNames.DEADLINE_DEFAULTED).inc();
         }

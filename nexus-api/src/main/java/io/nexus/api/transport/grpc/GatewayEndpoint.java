@@ -7,7 +7,7 @@ import io.nexus.api.v1.GatewayServiceGrpc;
 import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 
-/** {@code nexus.v1.BngReleaseService}. */
+/** Serves {@code nexus.v1.GatewayService}, which releases the allocations of a BNG. */
 public final class GatewayEndpoint extends GatewayServiceGrpc.GatewayServiceImplBase {
     private final BngReleaseService gateways;
 

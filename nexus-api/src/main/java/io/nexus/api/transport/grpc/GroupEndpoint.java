@@ -17,7 +17,7 @@ import io.nexus.api.v1.ListGroupsRequest;
 import io.nexus.api.v1.ListGroupsResponse;
 import io.nexus.api.v1.UpdateGroupRequest;
 
-/** {@code nexus.v1.PoolGroupService}. */
+/** Serves {@code nexus.v1.GroupService}, which manages pool groups. */
 public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
     private static final int ANY = -1;
 

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gRPC server of the public API. Calls run on the event loop: services never block. Health is SERVING from
- * {@link #serving} to {@link #drain}: whoever asks for it wants lookups, and those need no quorum.
+ * The gRPC server of the public API. Calls run on the event loop, because the services never block. Health is SERVING
+ * from {@link #serving} until {@link #drain}, with or without a quorum, because lookups need none.
  */
 public final class GrpcServer implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 64 << 10;
@@ -28,7 +28,10 @@ public final class GrpcServer implements AutoCloseable {
     private static final long KEEPALIVE_SECONDS = 60;
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 10;
     private static final long IDLE_MINUTES = 5;
-    /** How often all calls of a connection may be given up in ten seconds: a burst of deadlines is no attack. */
+    /**
+     * A connection may cancel this multiple of its concurrent call limit per window, so that a burst of timeouts is not
+     * treated as a rapid-reset attack.
+     */
     private static final int RESETS_OF_ALL_CALLS = 10;
 
     private static final int RESETS_WINDOW_SECONDS = 10;
@@ -42,10 +45,10 @@ public final class GrpcServer implements AutoCloseable {
     private @Nullable Server server;
 
     /**
-     * What an operator sets.
+     * The configurable settings.
      *
-     * @param address where to listen; port 0: any free one
-     * @param callsPerConnection in progress; the client holds back further ones
+     * @param address the listen address; port 0 selects a free port
+     * @param callsPerConnection the limit of concurrent calls, beyond which the client queues them
      */
     public record Settings(
             InetSocketAddress address, int callsPerConnection, Duration defaultDeadline, Duration maxDeadline) {}
@@ -56,7 +59,7 @@ public final class GrpcServer implements AutoCloseable {
         this.meters = meters;
     }
 
-    /** Listens when it returns. Throws IOException if the address cannot be bound. */
+    /** Starts listening. Throws IOException if the address cannot be bound. */
     public void start() throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
                 .directExecutor()
@@ -66,7 +69,7 @@ public final class GrpcServer implements AutoCloseable {
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(KEEPALIVE_PERMIT_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(false)
-                // A gateway that lost its way here leaves streams behind, on which nobody would ever write.
+                // Keepalives close the idle streams of a client that has become unreachable.
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
@@ -83,7 +86,7 @@ public final class GrpcServer implements AutoCloseable {
         server = builder.build().start();
     }
 
-    /** Tells load balancers that lookups are answered from now on. */
+    /** Sets the health status to SERVING, which tells load balancers that this node serves lookups. */
     public void serving() {
         report(ServingStatus.SERVING);
     }
@@ -94,16 +97,19 @@ public final class GrpcServer implements AutoCloseable {
                 health.setStatus(service.bindService().getServiceDescriptor().getName(), status));
     }
 
-    /** The port that it listens on; only between start and close. */
+    /** Returns the listening port. Valid only between start and close. */
     public int port() {
         Server running = server;
         if (running == null) {
-            throw new IllegalStateException("not started");
+            throw new IllegalStateException("The gRPC server has not been started.");
         }
         return running.getPort();
     }
 
-    /** Tells load balancers to go elsewhere, takes no new connections or calls; those under way go on. Does not wait. */
+    /**
+     * Sets the health status to NOT_SERVING and rejects new connections and calls. Calls in flight continue. Does not
+     * wait.
+     */
     public void drain() {
         if (draining.compareAndSet(false, true)) {
             health.enterTerminalState();
@@ -114,7 +120,7 @@ public final class GrpcServer implements AutoCloseable {
         }
     }
 
-    /** Waits some seconds for calls under way, then ends them. Idempotent. */
+    /** Waits a few seconds for calls in flight, then cancels them. Idempotent. */
     @Override
     public void close() {
         drain();

@@ -13,7 +13,7 @@ import io.nexus.api.v1.HistoryServiceGrpc;
 import io.nexus.api.v1.WhoHadRequest;
 import io.nexus.api.v1.WhoHadResponse;
 
-/** {@code nexus.v1.HistoryService}. */
+/** Serves {@code nexus.v1.HistoryService}. */
 public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImplBase {
     private final LookupService lookups;
     private final DryRunService outlooks;
@@ -48,7 +48,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
                                         (outlook, explained) -> explained.with(outlook));
                     }
                     if (request.getIp().isEmpty() == request.getSubscriberId().isEmpty()) {
-                        throw Problem.field("ip", "give either ip or subscriber_id")
+                        throw Problem.field("ip", "Specify exactly one of ip and subscriber_id.")
                                 .exception();
                     }
                     return request.getIp().isEmpty()

@@ -15,7 +15,7 @@ import io.nexus.api.v1.ListIspsResponse;
 import io.nexus.api.v1.PutIspRequest;
 import io.nexus.api.v1.PutIspResponse;
 
-/** {@code nexus.v1.IspService}. */
+/** Serves {@code nexus.v1.IspService}. */
 public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
     private final IspService isps;
 

@@ -12,7 +12,7 @@ import io.nexus.api.v1.ListKeysResponse;
 import io.nexus.api.watch.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
-/** {@code nexus.v1.KeyspaceService}. */
+/** Serves {@code nexus.v1.KeyspaceService}. */
 public final class KeyspaceEndpoint extends KeyspaceServiceGrpc.KeyspaceServiceImplBase {
     private final Keyspace keyspace;
 

@@ -13,7 +13,7 @@ import io.nexus.api.metrics.MetricNames;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Counts and times the calls, those too that the caller gave up. */
+/** Counts and times gRPC calls, including those that the client cancels. */
 public final class MetricsInterceptor implements ServerInterceptor {
     private final Meters meters;
 

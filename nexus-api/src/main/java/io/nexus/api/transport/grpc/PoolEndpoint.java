@@ -22,7 +22,7 @@ import io.nexus.api.v1.ReserveResponse;
 import io.nexus.api.v1.UnreserveRequest;
 import io.nexus.api.v1.UpdatePoolRequest;
 
-/** {@code nexus.v1.PoolService}. */
+/** Serves {@code nexus.v1.PoolService}. */
 public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
     private final PoolService pools;
     private final PoolReader reader;

@@ -18,7 +18,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** {@code nexus.v1.QueryService}. A stream reads the next page when the transport has taken the last one. */
+/**
+ * Serves {@code nexus.v1.QueryService}. A stream reads its next page only when the transport has accepted the previous
+ * one.
+ */
 public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
     private final Queries queries;
 
@@ -56,12 +59,12 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         } catch (ProblemException e) {
             opened = CompletableFuture.failedFuture(e);
         }
-        // What was opened is sent by whoever opens it: nobody waits for the end of the chain.
+        // The handler starts the sending, so the resulting future is not needed.
         var unused = opened.handle((stream, thrown) -> {
             if (stream != null) {
                 Pump open = new Pump(stream, out);
                 pump.set(open);
-                open.go(); // closes it if the caller hung up in the meantime
+                open.go(); // closes the stream if the client has cancelled in the meantime
             } else if (!out.isCancelled() && thrown != null) {
                 out.onError(GrpcErrors.of(Problems.of(thrown)));
             }
@@ -75,7 +78,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         }
     }
 
-    /** Moves pages from a stream to a caller, one at a time. */
+    /** Sends the pages of a stream to the client, one at a time. */
     private static final class Pump {
         private final AllocationStream stream;
         private final ServerCallStreamObserver<ListAllocationsResponse> out;
@@ -86,7 +89,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
             this.out = out;
         }
 
-        /** Called again whenever the transport has room. */
+        /** Sends pages while the transport is ready. Called again whenever it becomes ready. */
         void go() {
             boolean more = true;
             while (more) {
@@ -95,10 +98,10 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
                     close();
                 } else if (out.isReady() && busy.compareAndSet(false, true)) {
                     CompletableFuture<Listing> next = stream.next();
-                    if (next.isDone()) { // read on this thread: a list of many pools must not become a tower of calls
+                    if (next.isDone()) { // loop, because recursion over many pools could overflow the stack
                         more = next.handle(this::sent).join();
                     } else {
-                        // The page is sent by whoever completes it: nobody waits for the end of the chain.
+                        // The thread that completes the page sends it and continues.
                         var unused = next.handle(this::sent).thenAccept(goesOn -> {
                             if (goesOn) {
                                 go();
@@ -109,7 +112,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
             }
         }
 
-        /** True if there is a next page. */
+        /** Sends a page or the error. Returns true if another page follows. */
         private boolean sent(@Nullable Listing page, @Nullable Throwable thrown) {
             if (page == null) {
                 close();

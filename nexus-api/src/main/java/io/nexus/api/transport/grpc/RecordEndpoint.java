@@ -27,7 +27,7 @@ import io.nexus.api.v1.SubscriberConfig;
 import io.nexus.api.v1.SubscriberSession;
 import java.util.function.Function;
 
-/** {@code nexus.v1.RecordService}. */
+/** Serves {@code nexus.v1.RecordService}. */
 public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBase {
     private final RecordService records;
 

@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 
 /**
- * {@code nexus.v1.StreamService}: many calls on one stream. What a call costs beyond its work is a share of a message, and
- * of a wake-up of the thread that writes the answers of all streams.
+ * Serves {@code nexus.v1.StreamService}, which multiplexes many calls on one stream. Calls share messages and the
+ * wake-ups of the one thread that writes the replies of all streams, so each has less overhead than a unary call.
  */
 public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBase implements AutoCloseable {
     private final StreamedCalls calls;
@@ -30,13 +30,13 @@ public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBas
     private volatile boolean stopped;
 
     /**
-     * What bounds the streams.
+     * The limits of the streams.
      *
-     * @param streams at a time
-     * @param open calls of one stream that are not answered; beyond them nothing more is read of it
-     * @param callsInMessage at most
-     * @param defaultTimeout of a call that names none
-     * @param maxTimeout of a call that names a longer one
+     * @param streams the maximum number of open streams
+     * @param open the number of calls in flight at which a stream stops reading
+     * @param callsInMessage the maximum number of calls in one message
+     * @param defaultTimeout applies to a call without a timeout
+     * @param maxTimeout caps the timeout of a call
      */
     public record Limits(int streams, int open, int callsInMessage, Duration defaultTimeout, Duration maxTimeout) {
         private static final int STREAMS = 1_024;
@@ -48,7 +48,7 @@ public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBas
         }
     }
 
-    /** What the streams share. */
+    /** The executors, limits and meters that all streams share. */
     record Means(Executor writer, Executor lookups, Limits limits, StreamMeters meters) {}
 
     public StreamEndpoint(AllocationService allocations, LookupService lookups, Limits limits, Meters meters) {
@@ -81,28 +81,29 @@ public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBas
         return Problem.retry(
                 Reason.OVERLOADED,
                 Duration.ofSeconds(1),
-                "this node serves %d streams, its limit: use one for many calls, or ask another node",
+                "This node has reached its limit of %d streams. Send more calls on one stream, or use"
+                        + " another node.",
                 means.limits().streams());
     }
 
     private static Problem stopping() {
-        return Problem.of(Reason.NODE_STOPPING, "this node stops: go on at another one");
+        return Problem.of(Reason.NODE_STOPPING, "This node is shutting down. Use another node.");
     }
 
-    /** No new streams; each one ends when what was read of it is answered. */
+    /** Rejects new streams. Each open stream ends once it has replied to the calls that it has read. */
     public void drain() {
         stopped = true;
         streams.forEach(stream -> stream.stop(stopping()));
     }
 
-    /** Ends the writer; replies that did not leave are lost. */
+    /** Stops the writer thread. Replies that have not been sent are lost. */
     @Override
     public void close() {
         drain();
         writer.shutdown();
     }
 
-    /** Hears what is sent on a stream that was refused. */
+    /** Discards the messages of a rejected stream. */
     private static final class Nobody implements StreamObserver<CallBatch> {
         @Override
         public void onNext(CallBatch batch) {}

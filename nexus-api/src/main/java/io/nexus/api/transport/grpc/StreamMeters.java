@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 
-/** What is counted of streamed calls. Thread-safe. */
+/** Records the metrics of streamed calls. Thread-safe. */
 final class StreamMeters {
     private final Meters meters;
     private final Map<Integer, Counter> byCode = new ConcurrentHashMap<>();

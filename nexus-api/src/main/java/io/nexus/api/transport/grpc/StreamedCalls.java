@@ -12,7 +12,7 @@ import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.Reply;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes the calls that come on a stream, as {@link AllocationEndpoint} makes those that come alone. Thread-safe. */
+/** Dispatches streamed calls to the services, as {@link AllocationEndpoint} does for unary calls. Thread-safe. */
 final class StreamedCalls {
     private final AllocationService allocations;
     private final LookupService lookups;
@@ -26,7 +26,7 @@ final class StreamedCalls {
         return call.hasLookupBySubscriber() || call.hasLookupByIp();
     }
 
-    /** The future never fails: an error is a reply. */
+    /** Executes a call. The future never fails, because an error becomes a reply. */
     CompletableFuture<Reply> reply(Call call, long deadlineNanos) {
         CompletableFuture<Reply.Builder> answer;
         try {
@@ -68,9 +68,9 @@ final class StreamedCalls {
             case LOOKUP_BY_SUBSCRIBER -> bySubscriber(call.getLookupBySubscriber(), deadline);
             case LOOKUP_BY_IP -> byAddress(call.getLookupByIp(), deadline);
             case REQUEST_NOT_SET ->
-                CompletableFuture.failedFuture(
-                        Problem.field("request", "is missing: a call is one of those of AllocationService")
-                                .exception());
+                CompletableFuture.failedFuture(Problem.field(
+                                "request", "The call has no request. Set one of the requests of AllocationService.")
+                        .exception());
         };
     }
 

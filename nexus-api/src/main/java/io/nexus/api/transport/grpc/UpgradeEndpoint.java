@@ -11,7 +11,7 @@ import io.nexus.api.v1.UpgradeServiceGrpc;
 import io.nexus.api.v1.UpgradeStatus;
 import io.nexus.statemachine.model.FeatureLevel;
 
-/** {@code nexus.v1.UpgradeService}. */
+/** Serves {@code nexus.v1.UpgradeService}. */
 public final class UpgradeEndpoint extends UpgradeServiceGrpc.UpgradeServiceImplBase {
     private final UpgradeService upgrades;
 

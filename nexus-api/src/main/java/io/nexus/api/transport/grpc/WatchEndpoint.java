@@ -14,7 +14,10 @@ import io.nexus.api.watch.Watches;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** {@code nexus.v1.WatchService}. What the transport does not take stays in the window of changes, not in a queue. */
+/**
+ * Serves {@code nexus.v1.WatchService}. Events that a slow client has not accepted stay in the shared change buffer, so
+ * a watch needs no queue of its own.
+ */
 public final class WatchEndpoint extends WatchServiceGrpc.WatchServiceImplBase {
     private final Watches watches;
 
@@ -41,7 +44,7 @@ public final class WatchEndpoint extends WatchServiceGrpc.WatchServiceImplBase {
         try {
             Watches.Watch open = watches.open(WatchMapper.request(request), new Sink(out), "grpc");
             watch.set(open);
-            // What was said before nobody heard.
+            // The handlers ignore signals that arrive before the watch is set, so check the state now.
             if (out.isCancelled()) {
                 open.cancel();
             } else {

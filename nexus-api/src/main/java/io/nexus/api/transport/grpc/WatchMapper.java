@@ -21,7 +21,7 @@ import io.nexus.api.watch.Watched;
 import io.nexus.api.watch.Watches;
 import io.nexus.statemachine.model.AddressConflict.Party;
 
-/** Between the messages of {@code nexus.v1.WatchService} and what watches tell. Pure. */
+/** Converts between the messages of {@code nexus.v1.WatchService} and watch events. Stateless. */
 final class WatchMapper {
     private WatchMapper() {}
 

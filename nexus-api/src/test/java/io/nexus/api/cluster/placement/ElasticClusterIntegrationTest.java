@@ -79,7 +79,7 @@ final class ElasticClusterIntegrationTest {
                 NexusClient client = new NexusClient(nodes.grpcAddresses(), TIMEOUT)) {
             assertThatThrownBy(() -> client.ask(ClusterServiceGrpc.getRemoveNodeMethod(), remove("node-1"))
                             .join())
-                    .hasMessageContaining("is not dead");
+                    .hasMessageContaining("is still running");
             assertThatThrownBy(() -> client.ask(ClusterServiceGrpc.getRemoveNodeMethod(), remove("node-9"))
                             .join())
                     .hasMessageContaining("node-0, node-1, node-2");

@@ -209,7 +209,9 @@ final class AddressLifeHttpTest {
                 assertThat(answer.status()).as(path + wide).isEqualTo(400);
                 assertThat(answer.text("field")).isEqualTo("ip");
                 assertThat(answer.text("error"))
-                        .contains(wide + " is wider than the " + (wide.contains(":") ? "/56" : "/32"), "ask for one");
+                        .contains(
+                                wide + " is wider than the " + (wide.contains(":") ? "/56" : "/32"),
+                                "Query a single allocation");
             }
         }
         for (String narrow : new String[] {"10.0.0.2", "10.0.0.2/32", "2001:db8:0:100::/56", "2001:db8:0:1ff::/64"}) {

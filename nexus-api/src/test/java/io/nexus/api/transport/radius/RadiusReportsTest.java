@@ -238,7 +238,7 @@ class RadiusReportsTest {
     void loginThatIsRefused_leavesTheSessionBeforeAsItWas() {
         login("joe", FIRST, "tiny");
         assertThatThrownBy(() -> login(JANE, OTHER, "tiny")).hasMessageContaining("tiny");
-        assertThatThrownBy(() -> recorded("state")).hasMessageContaining("knows no session");
+        assertThatThrownBy(() -> recorded("state")).hasMessageContaining("has no session record");
         report("Start", FIRST, "s1", login(JANE, FIRST, "v4"), 0);
         cluster.passSeconds(60);
 
