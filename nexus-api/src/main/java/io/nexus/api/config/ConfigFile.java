@@ -23,21 +23,26 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
-/** One YAML file of sections with keys. Finds every error in one pass and says where it is. */
+/**
+ * Parses a YAML configuration file, which consists of sections with keys. It reports all errors in one pass, each with
+ * its line and column.
+ */
 final class ConfigFile {
     private final String file;
     private final String text;
     private final List<String> errors;
     private final Map<ConfigKey, Object> values = new EnumMap<>(ConfigKey.class);
 
-    /** @param errors collects what is wrong */
+    /**
+     * @param errors the list to which error messages are added
+     */
     ConfigFile(String file, String text, List<String> errors) {
         this.file = file;
         this.text = text;
         this.errors = errors;
     }
 
-    /** The keys that the file sets; those with an error are left out. */
+    /** Returns the values that the file sets, without those that have an error. */
     Map<ConfigKey, Object> read() {
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(file)
@@ -87,7 +92,7 @@ final class ConfigFile {
         }
     }
 
-    /** The pairs of a mapping, those with a repeated or impossible key reported and left out. */
+    /** Returns the entries of a mapping. An entry with a duplicate or non-scalar key is reported and skipped. */
     private List<NodeTuple> entries(Node node, String path, String expected) {
         if (!(node instanceof MappingNode mapping)) {
             error(node, path, "expected " + expected + ", got " + what(node));
@@ -101,7 +106,7 @@ final class ConfigFile {
             if (name == null) {
                 error(tuple.getKeyNode(), path, "expected a name as key, got " + what(tuple.getKeyNode()));
             } else if (!seen.add(name)) {
-                error(tuple.getKeyNode(), full, "is there twice: remove one of them");
+                error(tuple.getKeyNode(), full, "duplicate key; remove one of the two");
             } else {
                 entries.add(tuple);
             }
@@ -151,7 +156,7 @@ final class ConfigFile {
 
     private void unknown(Node node, String what, String path, Set<String> known) {
         String near = Nearest.of(path.substring(path.indexOf('.') + 1), known);
-        String hint = near == null ? "; there are " + String.join(", ", known) : ": did you mean " + near + "?";
+        String hint = near == null ? "; expected one of " + String.join(", ", known) : "; did you mean " + near + "?";
         error(node, path, "unknown " + what + hint);
     }
 
@@ -175,7 +180,7 @@ final class ConfigFile {
     private static String what(Node node) {
         if (node instanceof ScalarNode scalar) {
             String value = ValueKind.quoted(scalar.getValue());
-            return scalar.isPlain() ? value : "the text " + value;
+            return scalar.isPlain() ? value : "the string " + value;
         }
         return node instanceof SequenceNode ? "a list" : "a section";
     }

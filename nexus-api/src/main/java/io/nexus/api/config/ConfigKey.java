@@ -3,11 +3,11 @@ package io.nexus.api.config;
 import java.util.Locale;
 
 /**
- * Every configuration key. The file has one section for each part before the dot; the environment variable is {@code
- * NEXUS_} and the part after the dot in capitals. {@code conf/nexus.yaml} and {@code docs/reference/configuration.md}
- * are held to this list by a test.
+ * Defines every configuration key. The part of a key before the dot is its section in the file. Its environment
+ * variable is {@code NEXUS_} followed by the part after the dot in upper case. A test checks {@code conf/nexus.yaml}
+ * and {@code docs/reference/configuration.md} against this list.
  */
-@SuppressWarnings("ImmutableEnumChecker") // the functions in a kind have no state
+@SuppressWarnings("ImmutableEnumChecker") // the functions in a ValueKind are stateless
 public enum ConfigKey {
     PEER_ID(
             "cluster.peer_id",
@@ -161,7 +161,7 @@ public enum ConfigKey {
         this.help = help;
     }
 
-    /** {@code section.name} as in the file. */
+    /** Returns the key as {@code section.name}. */
     public String path() {
         return path;
     }
@@ -174,7 +174,7 @@ public enum ConfigKey {
         return path.substring(path.indexOf('.') + 1);
     }
 
-    /** The environment variable that overrides the file. */
+    /** Returns the name of the environment variable that overrides the file. */
     public String env() {
         return ENV_PREFIX + leaf().toUpperCase(Locale.ROOT);
     }
@@ -183,7 +183,7 @@ public enum ConfigKey {
         return kind;
     }
 
-    /** As one would write it in the environment; a list is separated by commas. */
+    /** Returns the default in the syntax of an environment variable, where a list is comma-separated. */
     public String defaultText() {
         return defaultText;
     }

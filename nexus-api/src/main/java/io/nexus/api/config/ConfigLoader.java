@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the configuration: defaults, then the file, then the environment. Strict, and tells everything that is wrong at
- * once. Prints nothing and ends nothing.
+ * Loads a node's configuration. The file overrides the defaults, and the environment overrides the file. Validation is
+ * strict and collects all errors. The loader neither prints nor exits; the caller decides what to do with the result.
  */
 public final class ConfigLoader {
-    /** Names the configuration file where the command line does not. */
+    /** The environment variable that names the configuration file if the command line does not. */
     public static final String CONFIG_ENV = "NEXUS_CONFIG";
 
     private static final String ENV_PREFIX = "NEXUS_";
@@ -30,29 +30,30 @@ public final class ConfigLoader {
     private ConfigLoader() {}
 
     /**
-     * What was read.
+     * The result of loading.
      *
-     * @param config null exactly if there are errors
-     * @param errors one line each: {@code file:line:column key: message}, or the variable in place of the position
-     * @param warnings variables that look like a key's but are not
-     * @param settings every key with its value in effect, in the order of {@link ConfigKey}
+     * @param config the configuration; null if and only if there are errors
+     * @param errors one line each, as {@code file:line:column key: message} or with the variable in place of the
+     *     position
+     * @param warnings environment variables that look like misspelt keys
+     * @param settings every key with its effective value, in the order of {@link ConfigKey}
      */
     public record Loaded(
             @Nullable NodeConfig config, List<String> errors, List<String> warnings, List<Setting> settings) {}
 
     /**
-     * One key in effect.
+     * The effective value of one key.
      *
-     * @param source default, the file's name, or the variable's
+     * @param source {@code default}, the file name or the name of the environment variable
      */
     public record Setting(String key, String value, String source) {}
 
     /**
-     * Reads all three; blocks on the file.
+     * Loads and validates the configuration. Blocks while it reads the file.
      *
-     * @param file null: the one that {@value #CONFIG_ENV} names, if any
-     * @param environment as of {@link System#getenv()}
-     * @param machineName under which others reach this machine, where the configuration says nothing
+     * @param file the configuration file; null for the one that {@value #CONFIG_ENV} names, if any
+     * @param environment the environment variables, as from {@link System#getenv()}
+     * @param machineName the host name to advertise if the configuration does not determine one
      */
     public static Loaded load(@Nullable Path file, Map<String, String> environment, String machineName) {
         ConfigLoader loader = new ConfigLoader();
@@ -76,7 +77,7 @@ public final class ConfigLoader {
         for (ConfigKey key : ConfigKey.values()) {
             Parsed<Object> reading = key.kind().parse(key.defaultText());
             if (reading.value() == null) {
-                throw new IllegalStateException("default of " + key.path() + ": " + reading.problem());
+                throw new IllegalStateException("Invalid default for " + key.path() + ": " + reading.problem());
             }
             set(key, reading.value(), "default");
         }
@@ -112,7 +113,7 @@ public final class ConfigLoader {
         settings.put(key, new Setting(key.path(), ValueKind.written(value), source));
     }
 
-    /** What is only wrong with two values together. */
+    /** Checks the constraints that involve two keys. */
     private void together() {
         Duration timeout = get(ConfigKey.REQUEST_TIMEOUT);
         Duration timeoutMax = get(ConfigKey.REQUEST_TIMEOUT_MAX);
@@ -126,21 +127,20 @@ public final class ConfigLoader {
         addresses.forEach(key -> {
             for (ConfigKey other : before) {
                 if (clash(get(key), get(other))) {
-                    errors.add(key.path() + ": " + get(key) + " is the address of " + other.path() + " too");
+                    errors.add(key.path() + ": " + get(key) + " is already used by " + other.path());
                 }
             }
             before.add(key);
         });
     }
 
-    /** What a name or an address may look like among nodes is stricter than what one can listen on. */
+    /** Checks the addresses that other nodes will dial. Their rules are stricter than those for listen addresses. */
     private void peers(String machineName) {
         NodeConfig config = config();
         try {
             PeerAddresses.normalize(config.advertised(config.cluster().peerAddr(), machineName));
         } catch (IllegalArgumentException e) {
-            errors.add(
-                    ConfigKey.ADVERTISE_HOST.path() + ": the other nodes could not reach this one: " + e.getMessage());
+            errors.add(ConfigKey.ADVERTISE_HOST.path() + ": other nodes could not reach this node: " + e.getMessage());
             return;
         }
         try {
@@ -193,13 +193,19 @@ public final class ConfigLoader {
                 new NodeConfig.Snapshots(get(ConfigKey.SNAPSHOT_LOG_BYTES), get(ConfigKey.SNAPSHOT_INTERVAL)));
     }
 
-    /** The key's kind decides the type; {@code NodeConfigTest} maps every key. */
+    /**
+     * Returns a key's value, whose type follows from the key's {@link ValueKind}. {@code ConfigLoaderTest} covers every
+     * key.
+     */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private <T> T get(ConfigKey key) {
         return (T) java.util.Objects.requireNonNull(values.get(key));
     }
 
-    /** Orchestrators set NEXUS_ variables of their own, so an unknown one is no error; a misspelt one is worth a word. */
+    /**
+     * Warns about variables that look like misspelt keys. An unknown NEXUS_ variable is not an error, because
+     * orchestrators such as Kubernetes set their own.
+     */
     private static List<String> warnings(Map<String, String> environment) {
         List<String> known = Stream.of(ConfigKey.values())
                 .map(key -> key.env().substring(ENV_PREFIX.length()))
@@ -210,7 +216,7 @@ public final class ConfigLoader {
             if (!rest.isEmpty() && !name.equals(CONFIG_ENV) && !known.contains(rest)) {
                 String near = Nearest.of(rest, known);
                 if (near != null) {
-                    warnings.add(name + " is not a variable of Nexus: did you mean " + ENV_PREFIX + near + "?");
+                    warnings.add(name + " is not a Nexus setting. Did you mean " + ENV_PREFIX + near + "?");
                 }
             }
         });

@@ -4,17 +4,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network address as configured; not resolved.
+ * An unresolved network address from the configuration.
  *
- * @param host empty: all interfaces; an IPv6 address without brackets
- * @param port 0 to 65535; 0: any free one
+ * @param host a host name or IP address, with IPv6 unbracketed; empty for all interfaces
+ * @param port 0 to 65535, where 0 selects a free port
  */
 public record HostPort(String host, int port) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}");
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]{2,45}");
     private static final int PORT_MAX = 65_535;
 
-    /** Null if the text is not {@code host:port}, {@code [ipv6]:port} or {@code :port}. */
+    /** Parses {@code host:port}, {@code [ipv6]:port} or {@code :port}. Returns null for anything else. */
     static @Nullable HostPort parse(String text, int portMin) {
         int colon = text.lastIndexOf(':');
         if (colon < 0 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
@@ -32,7 +32,7 @@ public record HostPort(String host, int port) {
         return good && port >= portMin && port <= PORT_MAX ? new HostPort(host, port) : null;
     }
 
-    /** A name or an address, without brackets. */
+    /** Returns true for a host name or an IP address without brackets. */
     static boolean isHost(String text) {
         return isName(text) || isIpv6(text);
     }
@@ -45,12 +45,12 @@ public record HostPort(String host, int port) {
         return text.indexOf(':') != text.lastIndexOf(':') && IPV6.matcher(text).matches();
     }
 
-    /** True if the host says nothing about where others reach it. */
+    /** Returns true if the host means all interfaces, and so cannot be advertised to other nodes. */
     public boolean isWildcard() {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
     }
 
-    /** The same port on another host. */
+    /** Returns the address with the same port on another host. */
     public HostPort at(String otherHost) {
         return new HostPort(otherHost, port);
     }

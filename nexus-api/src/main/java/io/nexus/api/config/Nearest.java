@@ -3,7 +3,10 @@ package io.nexus.api.config;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what was probably meant: the known word with the fewest edits, if they are few. */
+/**
+ * Suggests a correction for a misspelt word: the known word with the smallest edit distance, if that is at most one or
+ * two.
+ */
 final class Nearest {
     private Nearest() {}
 
@@ -20,7 +23,7 @@ final class Nearest {
         return best;
     }
 
-    /** Levenshtein distance. */
+    /** Returns the Levenshtein distance. */
     private static int edits(String a, String b) {
         int[] previous = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -6,16 +6,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The configuration of one node, complete and valid in itself. The keys and defaults are in {@link ConfigKey}. */
+/** The complete, validated configuration of one node. {@link ConfigKey} defines the keys and their defaults. */
 public record NodeConfig(
         Cluster cluster, Clset clset, Hashring hashring, Api api, Node node, Limits limits, Snapshots snapshots) {
 
     /**
-     * Who this node is and whom it belongs to.
+     * The node's identity and the cluster that it belongs to.
      *
-     * @param peerId empty: see {@link #nodeName}
-     * @param peers as configured, without duplicates
-     * @param advertiseHost empty: see {@link #advertisedHost}
+     * @param peerId the node's name; if it is empty, see {@link #nodeName}
+     * @param peers the peer addresses of the bootstrap nodes, without duplicates
+     * @param advertiseHost the host that other nodes dial; if it is empty, see {@link #advertisedHost}
      */
     public record Cluster(
             String peerId,
@@ -30,11 +30,11 @@ public record NodeConfig(
     }
 
     /**
-     * The read side.
+     * The settings for read replicas and record replication.
      *
-     * @param maxClockOffset of two nodes' clocks; records stamped later are not taken until they are due
-     * @param fanOut nodes that follow one segment at this node
-     * @param scrubInterval every segment is audited once in this time
+     * @param maxClockOffset the tolerated clock skew; a record with a timestamp further ahead is deferred
+     * @param fanOut the maximum number of read replicas that stream one segment from this node
+     * @param scrubInterval the period in which every segment is audited once
      */
     public record Clset(
             String namespace,
@@ -45,32 +45,35 @@ public record NodeConfig(
             Duration scrubInterval) {}
 
     /**
-     * How segments are placed.
+     * The settings for segment placement.
      *
-     * @param replication members of each group, from 1; the 0 of older files is already replaced
-     * @param rebalanceDelay after which the seats of a silent node go to a spare one
+     * @param replication the voting replicas per segment, at least 1; the loader replaces a configured 0 with the
+     *     default
+     * @param rebalanceDelay the time before an unreachable node's voting replicas move to other nodes
      */
     public record Hashring(int virtualNodes, int replication, Duration rebalanceDelay) {
         static final int DEFAULT_REPLICATION = 3;
     }
 
+    /** The listen addresses for clients. */
     public record Api(HostPort grpcAddr, HostPort httpAddr) {}
 
     /**
-     * What this node keeps.
+     * The node's storage settings.
      *
-     * @param storeMemoryBytes outside the Java heap; empty: as the machine has
+     * @param storeMemoryBytes the store's off-heap memory; empty to derive it from the machine's memory
      */
     public record Node(Path dataDir, Optional<Long> storeMemoryBytes) {}
 
     /**
-     * What a node takes upon itself at most.
+     * The node's resource limits and timeouts.
      *
-     * @param queueCommands waiting for one segment
-     * @param requestTimeout where the caller sets no deadline
-     * @param grpcCalls in progress on one connection
-     * @param clockOffsetWarn from the median of the cluster's clocks; clockOffsetMax likewise
-     * @param watchWindowBytes of recent changes of all segments
+     * @param queueCommands the maximum number of queued commands per segment
+     * @param requestTimeout the timeout for requests without a deadline
+     * @param grpcCalls the maximum number of calls in flight on one connection
+     * @param clockOffsetWarn the offset from the cluster's median clock above which the node warns
+     * @param clockOffsetMax the offset above which the node uses the median instead of its own clock
+     * @param watchWindowBytes the heap for recent changes of all segments
      */
     public record Limits(
             int queueCommands,
@@ -84,12 +87,13 @@ public record NodeConfig(
             int watchers,
             long watchWindowBytes) {}
 
+    /** The Raft log growth and the time that each trigger a segment snapshot. */
     public record Snapshots(long logBytes, Duration interval) {}
 
     /**
-     * Where the other nodes reach this one.
+     * Returns the host at which other nodes reach this node.
      *
-     * @param machineName the name of this machine, for when the configuration says nothing
+     * @param machineName the machine's host name, used if the configuration does not determine a host
      */
     public String advertisedHost(String machineName) {
         if (!cluster.advertiseHost().isEmpty()) {
@@ -109,22 +113,22 @@ public record NodeConfig(
                 .orElse(machineName);
     }
 
-    /** One of this node's listening addresses as the others are told it. */
+    /** Returns one of this node's listen addresses as it is advertised to other nodes. */
     public String advertised(HostPort address, String machineName) {
         return address.at(advertisedHost(machineName)).toString();
     }
 
     /**
-     * The nodes that found the cluster.
+     * Returns the addresses of the nodes that bootstrap the cluster.
      *
-     * @throws IllegalArgumentException never for a configuration that {@link ConfigLoader} let pass
+     * @throws IllegalArgumentException if an address is invalid, which {@link ConfigLoader} rules out
      */
     public PeerAddresses peerAddresses(String machineName) {
         return PeerAddresses.of(
                 cluster.peers().stream().map(HostPort::toString).toList(), advertised(cluster.peerAddr(), machineName));
     }
 
-    /** Name of this node for people: the peer id, or the address at which the others reach it. */
+    /** Returns the node's display name: its peer id or, without one, its advertised peer address. */
     public String nodeName(String machineName) {
         return cluster.peerId().isEmpty() ? advertised(cluster.peerAddr(), machineName) : cluster.peerId();
     }

@@ -15,12 +15,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A type of value with its range: from text to a value, or to a sentence that says what is expected.
+ * The type and range of a configuration value, with its parser.
  *
- * @param description for the reference, with the range
- * @param list several values: a sequence in the file, separated by commas in the environment
- * @param number must be a plain number in the file
- * @param read one value; of a list one element
+ * @param description the type and range, as the configuration reference shows them
+ * @param list true for a list, which is a YAML sequence in the file and comma-separated in the environment
+ * @param number true if the file must give an unquoted number
+ * @param read parses one value or list element; a failure says what was expected
  */
 public record ValueKind(String description, boolean list, boolean number, Function<String, Parsed<Object>> read) {
     private static final String AUTO = "auto";
@@ -31,7 +31,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
     private static final Map<String, Long> BYTES =
             new TreeMap<>(Map.of("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30));
 
-    /** Reads the text of the environment or of a default; a list becomes a list of values. */
+    /** Parses an environment variable or a default. A list kind returns a {@code List} of values. */
     Parsed<Object> parse(String text) {
         if (!list) {
             return read.apply(text.strip());
@@ -73,7 +73,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         });
     }
 
-    /** Where to listen: the host may be missing, which means all interfaces; port 0 means any free one. */
+    /** A listen address. A missing host means all interfaces, and port 0 selects a free port. */
     static ValueKind bind() {
         return new ValueKind("host:port or :port", false, false, text -> {
             HostPort address = HostPort.parse(text, 0);
@@ -81,7 +81,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         });
     }
 
-    /** Where the other nodes come to: they must be told the port before it is open. */
+    /** A listen address for other nodes. Port 0 is not allowed, because they must know the port before it is open. */
     static ValueKind fixedBind() {
         return new ValueKind("host:port or :port, port from 1", false, false, text -> {
             HostPort address = HostPort.parse(text, 1);
@@ -91,7 +91,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         });
     }
 
-    /** Without a port the peer port is meant. */
+    /** A list of peer addresses, whose port defaults to the standard peer port. */
     static ValueKind peers() {
         return new ValueKind("list of host:port or host", true, false, text -> {
             HostPort address = HostPort.isHost(text) ? new HostPort(text, PEER_PORT) : HostPort.parse(text, 1);
@@ -138,7 +138,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         });
     }
 
-    /** An Optional: empty for {@code auto}. */
+    /** A size as an {@code Optional}, which is empty for {@code auto}. */
     static ValueKind bytesOrAuto(String min, String max) {
         ValueKind bytes = bytes(min, max);
         return new ValueKind(bytes.description + ", or " + AUTO, false, false, text -> {
@@ -160,7 +160,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
                         : expected(description, text));
     }
 
-    /** Number times unit; -1 if the text is not that. */
+    /** Parses a number with a unit into the base unit. Returns -1 if the text is malformed. */
     private static long amount(String text, Map<String, Long> units) {
         Matcher matcher = AMOUNT.matcher(text);
         Long unit = matcher.matches() ? units.get(matcher.group(2)) : null;
@@ -171,7 +171,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         return number > Long.MAX_VALUE / unit ? Long.MAX_VALUE : number * unit;
     }
 
-    /** The value as somebody would write it, in the largest unit that it is a multiple of. */
+    /** Formats a value in configuration syntax, using the largest unit that divides it. */
     static String written(Object value) {
         if (value instanceof List<?> values) {
             return String.join(",", values.stream().map(ValueKind::written).toList());
@@ -197,7 +197,10 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         return Parsed.bad("expected %s, got %s", what, quoted(text));
     }
 
-    /** What the file or the environment says, cut short and without what could forge a line. */
+    /**
+     * Quotes user input for a message. Truncates it and replaces control characters, so that it cannot forge a log
+     * line.
+     */
     static String quoted(String text) {
         String shown = text.length() > 64 ? text.substring(0, 64) + "..." : text;
         return String.format(Locale.ROOT, "\"%s\"", shown.replaceAll("\\p{Cntrl}", "?"));

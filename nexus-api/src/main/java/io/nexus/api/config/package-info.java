@@ -1,4 +1,4 @@
-/** Configuration by YAML and environment, strict; hard settings held to the disk. Read once at start. */
+/** Loads and validates a node's configuration from a YAML file and environment variables, once at startup. */
 @NullMarked
 package io.nexus.api.config;
 

@@ -13,12 +13,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A problem as a gRPC error: the status of {@link StatusTable}, a {@code google.rpc.ErrorInfo} with the reason, a
- * {@code BadRequest} where a field is wrong and a {@code RetryInfo} where it is worth trying again.
+ * Converts a {@link Problem} to a gRPC error. The status code comes from {@link StatusTable}. The details hold a
+ * {@code google.rpc.ErrorInfo} with the reason, a {@code BadRequest} for an invalid field and a {@code RetryInfo} if
+ * the request may be retried.
  */
 public final class GrpcErrors {
     public static final String DOMAIN = "nexus";
-    /** Key of {@code ErrorInfo.metadata} under which the wrong field is named. */
+    /** The key in {@code ErrorInfo.metadata} that names the invalid field. */
     public static final String FIELD = "field";
 
     private GrpcErrors() {}
@@ -27,7 +28,7 @@ public final class GrpcErrors {
         return StatusProto.toStatusRuntimeException(status(problem));
     }
 
-    /** The same for a call that is one of many on a stream. */
+    /** Returns the error as a message, for a call that is multiplexed on a stream. */
     public static Status status(Problem problem) {
         Status.Builder status = Status.newBuilder()
                 .setCode(StatusTable.row(problem.reason()).grpc().value())
@@ -53,13 +54,13 @@ public final class GrpcErrors {
         return status.build();
     }
 
-    /** Why a call that ended so was not served; null if it was, or if nobody here said why. */
+    /** Returns the reason of a failed call, or null if the call succeeded or its error carries no reason. */
     public static @Nullable String reason(io.grpc.Status status, Metadata trailers) {
         Status details = status.isOk() ? null : StatusProto.fromStatusAndTrailers(status, trailers);
         return details == null ? null : reason(details);
     }
 
-    /** The same of one of many on a stream. */
+    /** Returns the reason in a status message, or null if it carries none. */
     public static @Nullable String reason(Status status) {
         for (Any detail : status.getDetailsList()) {
             if (detail.is(ErrorInfo.class)) {

@@ -6,11 +6,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a request was not served, for people and programs.
+ * Describes why a request failed, independently of the transport.
  *
- * @param message a sentence that says what is wrong and what to do next
- * @param field the request's field that is wrong, as the API spells it; null if none
- * @param retryAfter when it is worth trying again; null if it is not
+ * @param reason the error code for programs
+ * @param message the text for people, which says what is wrong and what to do next
+ * @param field the API's name for the invalid request field, or null
+ * @param retryAfter the delay before a retry, or null if a retry would not help
  */
 public record Problem(
         Reason reason,
@@ -21,6 +22,7 @@ public record Problem(
         return new Problem(reason, String.format(Locale.ROOT, format, args), null, null);
     }
 
+    /** Reports an invalid field. The message is {@code field: text}, so the field is the subject of the text. */
     public static Problem field(String field, String format, Object... args) {
         return new Problem(Reason.INVALID_FIELD, field + ": " + String.format(Locale.ROOT, format, args), field, null);
     }

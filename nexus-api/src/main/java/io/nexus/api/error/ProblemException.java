@@ -1,6 +1,8 @@
 package io.nexus.api.error;
 
-/** Carries a {@link Problem} through a future. Without stack trace: it is an answer, not a crash. */
+/**
+ * Carries a {@link Problem} through a future. It has no stack trace, because it is an expected response and not a bug.
+ */
 public final class ProblemException extends RuntimeException {
     private final transient Problem problem;
 

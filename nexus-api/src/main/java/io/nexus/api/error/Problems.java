@@ -7,17 +7,17 @@ import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** From whatever a future failed with to the problem that the caller is told. */
+/** Converts any exception to the {@link Problem} that the client receives. */
 public final class Problems {
     private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
-    /** When nothing better is known: an election and a little more. */
+    /** The retry delay if the problem gives none. It is a little longer than a leader election. */
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private Problems() {}
 
     /**
-     * What to tell the caller. Anything that is not a {@link ProblemException} is a fault of this node: it is logged
-     * with its trace, and the caller hears only that it happened.
+     * Unwraps the failure of a future. Anything but a {@link ProblemException} is an internal error: it is logged with
+     * its stack trace, and the client gets no details.
      */
     public static Problem of(Throwable thrown) {
         Throwable cause = thrown;
@@ -28,11 +28,11 @@ public final class Problems {
         if (cause instanceof ProblemException known) {
             return withRetry(known.problem());
         }
-        LOG.atError().setCause(cause).log("request failed on a fault of this node");
-        return Problem.of(Reason.INVARIANT_BROKEN, "internal error: the log of this node says more");
+        LOG.atError().setCause(cause).log("Request failed with an internal error");
+        return Problem.of(Reason.INVARIANT_BROKEN, "An internal error occurred. See this node's log for details.");
     }
 
-    /** A problem that passes by itself always says when to try again. */
+    /** Ensures that every retryable problem has a retry delay. */
     private static Problem withRetry(Problem problem) {
         boolean retryable = StatusTable.row(problem.reason()).retryable();
         return retryable && problem.retryAfter() == null

@@ -3,16 +3,19 @@ package io.nexus.api.error;
 import io.grpc.Status;
 import io.nexus.statemachine.model.Reason;
 
-/** The one table from a reason to what callers see of it. {@code docs/reference/errors.md} is held to it by a test. */
+/**
+ * Maps each error reason to its gRPC code, HTTP status and advice. A test checks {@code docs/reference/errors.md}
+ * against this table.
+ */
 public final class StatusTable {
     private StatusTable() {}
 
     /**
-     * What callers see of one reason.
+     * The mapping of one reason.
      *
-     * @param http status code of the answer over HTTP
-     * @param retryable the same request may succeed later, or on another node, without being changed
-     * @param advice what the caller should do, one clause
+     * @param http the HTTP status code
+     * @param retryable true if the unchanged request may succeed later or on another node
+     * @param advice one clause that tells the client what to do
      */
     public record Row(Reason reason, Status.Code grpc, int http, boolean retryable, String advice) {}
 

@@ -1,4 +1,4 @@
-/** From a reason to what a caller sees: one table for gRPC and HTTP. Stateless. */
+/** Describes failed requests and maps their reasons to gRPC and HTTP errors. Stateless. */
 @NullMarked
 package io.nexus.api.error;
 

@@ -8,8 +8,9 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many allocate requests this node answered in each slot of a {@link Timeline}, and how quickly. Costs no thread and,
- * until the first answer, no memory. Updates are wait-free but for the first of a slot. Thread-safe.
+ * Records the rate and latency of this node's allocate responses, in the same time slots as a {@link Timeline}. It has
+ * no thread, and allocates its histogram only on the first response. Updates are wait-free, except for the first one of
+ * a slot. Thread-safe.
  */
 public final class AnswerTimes {
     private static final int DIGITS = 2;
@@ -23,28 +24,32 @@ public final class AnswerTimes {
     private @Nullable Histogram spare;
 
     /**
-     * What was answered in ten seconds.
+     * The responses of one ten-second slot.
      *
-     * @param p50Millis 0 where nothing was
-     * @param p99Millis 0 where nothing was
+     * @param p50Millis the median latency; 0 if there were no responses
+     * @param p99Millis the 99th percentile; 0 if there were no responses
      */
     public record Slot(double perSecond, double p50Millis, double p99Millis) {
         static final Slot QUIET = new Slot(0, 0, 0);
     }
 
-    /** @param nanoClock {@link System#nanoTime}; the first slot begins now */
+    /**
+     * Starts the first slot.
+     *
+     * @param nanoClock a monotonic clock such as {@link System#nanoTime}
+     */
     AnswerTimes(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         this.startNanos = nanoClock.getAsLong();
     }
 
-    /** One request was answered, whatever the answer. */
+    /** Records the latency of one response, successful or not. */
     public void answered(long nanos) {
         moveOn();
         recorder().recordValue(Math.max(0, nanos) / 1_000);
     }
 
-    /** Each slot that is over since the start, the oldest first. */
+    /** Returns the completed slots, oldest first. */
     public synchronized List<Slot> slots() {
         moveOn();
         int count = (int) Math.min(slots.length, slot);
@@ -64,7 +69,7 @@ public final class AnswerTimes {
 
     private synchronized void end(long now) {
         if (now <= slot) {
-            return; // somebody else was here first
+            return; // another thread has already closed the slot
         }
         slots[place(slot)] = summary();
         for (long quiet = Math.max(slot + 1, now - slots.length); quiet < now; quiet++) {

@@ -12,9 +12,11 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Durations in nanoseconds, kept in steps of a microsecond with two significant digits. A snapshot covers the last one
- * to two windows of a minute (longer if nobody asked in between). Costs nothing until the first update, then some
- * 20 KB; dropwizard's decaying sample costs 100 KB. Updates are wait-free, snapshots lock.
+ * A Dropwizard reservoir backed by HdrHistogram. It takes durations in nanoseconds and stores them in microseconds with
+ * two significant digits. A snapshot covers the last one to two minutes, or more if snapshots are taken less often.
+ *
+ * <p>The reservoir allocates about 20 KB on its first update, while Dropwizard's decaying sample takes 100 KB. Updates
+ * are wait-free, and snapshots take a lock.
  */
 final class HdrReservoir implements Reservoir {
     private static final int DIGITS = 2;
@@ -104,7 +106,7 @@ final class HdrReservoir implements Reservoir {
                     : (double) histogram.getValueAtPercentile(quantile * 100) * UNIT_NANOS;
         }
 
-        /** Every recorded value, in steps of the histogram. */
+        /** Returns every recorded value, at the histogram's resolution. */
         @Override
         public long[] getValues() {
             long[] values = new long[(int) Math.min(Integer.MAX_VALUE, histogram.getTotalCount())];

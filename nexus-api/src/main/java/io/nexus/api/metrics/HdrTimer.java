@@ -2,7 +2,10 @@ package io.nexus.api.metrics;
 
 import com.codahale.metrics.Timer;
 
-/** A timer that keeps a histogram of the last minutes instead of a decaying sample, and the sum of all durations. */
+/**
+ * A timer backed by an {@link HdrReservoir}. It also exposes the sum of all durations, which a Prometheus summary
+ * needs.
+ */
 final class HdrTimer extends Timer {
     private final HdrReservoir reservoir;
 

@@ -13,31 +13,33 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of one node: dropwizard's registry with labels encoded in the name as {@code name{k="v",…}}. Names and
- * their help are in {@link MetricNames}; a name that is not there is refused. The number of label values for one name is
- * bounded: what comes after is counted under {@code _other}, and gauges are left out. Thread-safe.
+ * The metrics of one node. It wraps a Dropwizard registry and encodes labels in the metric name, as {@code
+ * name{k="v",…}}. A name must be declared in {@link MetricNames}.
+ *
+ * <p>The number of series per name is limited. Beyond the limit, counters and timers are aggregated under the label
+ * value {@code _other}, and gauges are dropped. Thread-safe.
  */
 public final class Meters {
-    /** Label values for one name; each timer has a histogram, so there are fewer of them. */
+    /** The maximum number of series per name. Timers have a lower limit, because each has a histogram. */
     static final int SERIES_MAX = 1_000;
 
     static final int TIMERS_MAX = 100;
     static final String OTHER = "_other";
-    /** Labels whose values come from outside; the others have a handful of values each. */
+    /** Labels with unbounded cardinality. All other labels have only a few values. */
     private static final Set<String> OPEN_LABELS = Set.of("pool", "peer", "owner");
 
     private final MetricRegistry registry = new MetricRegistry();
     private final @Nullable MetricNames names;
     private final Map<String, AtomicInteger> series = new ConcurrentHashMap<>();
     private final Map<String, Family> families = new ConcurrentHashMap<>();
-    /** Counters and timers by what they were asked for with: to write their names out costs more than to count. */
+    /** Caches counters and timers by name and labels, because encoding the name costs more than the update. */
     private final Map<Wanted, Metric> asked = new ConcurrentHashMap<>();
 
     private record Wanted(String name, List<String> labels) {}
 
     private final AnswerTimes allocateTimes = new AnswerTimes(System::nanoTime);
 
-    /** Takes any name: for the tests of a part. */
+    /** Creates a registry that accepts any name, for component tests. */
     public Meters() {
         this.names = null;
     }
@@ -51,9 +53,9 @@ public final class Meters {
     }
 
     /**
-     * The counter of these labels, made at the first use.
+     * Returns the counter with these labels, and creates it on first use.
      *
-     * @param labels key, value, key, value, …
+     * @param labels alternating keys and values
      */
     public Counter counter(String name, String... labels) {
         Wanted wanted = new Wanted(name, List.of(labels));
@@ -62,14 +64,18 @@ public final class Meters {
                 : kept(wanted, registry.counter(bounded(name, SERIES_MAX, labels)), labels);
     }
 
-    /** @param reason why a request was not served; null: it was, or nobody said why */
+    /**
+     * Counts a rejected request.
+     *
+     * @param reason the error reason; null, for a success or an unknown reason, counts nothing
+     */
     public void refused(@Nullable String reason) {
         if (reason != null) {
             counter(MetricNames.REJECTIONS, "reason", reason).inc();
         }
     }
 
-    /** Durations; shown in seconds. */
+    /** Returns the timer with these labels, and creates it on first use. It is exported in seconds. */
     public Timer timer(String name, String... labels) {
         Wanted wanted = new Wanted(name, List.of(labels));
         return asked.get(wanted) instanceof Timer timer
@@ -77,7 +83,7 @@ public final class Meters {
                 : kept(wanted, registry.timer(bounded(name, TIMERS_MAX, labels), HdrTimer::new), labels);
     }
 
-    /** Unless it is the one of all others: of those there may be any number. */
+    /** Caches the metric unless it is the {@code _other} series, to which any number of label values may map. */
     private <M extends Metric> M kept(Wanted wanted, M metric, String... labels) {
         if (registry.getMetrics().get(encoded(wanted.name, labels)) == metric) {
             asked.put(wanted, metric);
@@ -85,12 +91,12 @@ public final class Meters {
         return metric;
     }
 
-    /** Of all allocate requests, whatever the pool, over the last quarter of an hour. */
+    /** Returns the rate and latency of allocate requests to all pools over the last 15 minutes. */
     public AnswerTimes allocateTimes() {
         return allocateTimes;
     }
 
-    /** Replaces a gauge of the same name and labels. The gauge must not block. */
+    /** Registers a gauge, replacing one with the same name and labels. The gauge must not block. */
     public void gauge(String name, Gauge<? extends Number> gauge, String... labels) {
         String encoded = encoded(known(name), labels);
         if (registry.remove(encoded) || admitted(name, SERIES_MAX)) {
@@ -99,26 +105,26 @@ public final class Meters {
     }
 
     /**
-     * Gauges or counters whose label values come and go: asked at each scrape. Replaces a family of the same name. The
-     * family must not block for long.
+     * Registers a collector for gauges or counters whose label values come and go, replacing one with the same name. It
+     * runs at each scrape and must not block for long.
      */
     public void family(String name, Family family) {
         families.put(known(name), family);
     }
 
-    /** The samples of one name at one moment. */
+    /** Reports the current samples of one metric name. */
     @FunctionalInterface
     public interface Family {
         void collect(Samples samples);
     }
 
-    /** Takes samples of one family. */
+    /** Receives the samples of a {@link Family}. */
     @FunctionalInterface
     public interface Samples {
         /**
-         * One sample.
+         * Adds one sample.
          *
-         * @param labels key, value, key, value, …
+         * @param labels alternating keys and values
          */
         void add(double value, String... labels);
     }
@@ -131,7 +137,7 @@ public final class Meters {
         return names == null ? null : names.find(name);
     }
 
-    /** The encoded name, or the one under which the rest is counted. */
+    /** Returns the encoded name of the series, or that of the {@code _other} series if the limit is reached. */
     private String bounded(String name, int max, String... labels) {
         String encoded = encoded(name, labels);
         if (registry.getMetrics().get(encoded) != null) {
@@ -169,7 +175,7 @@ public final class Meters {
 
     private String known(String name) {
         if (names != null && names.find(name) == null) {
-            throw new IllegalArgumentException("metric " + name + " is not in MetricNames");
+            throw new IllegalArgumentException("The metric " + name + " is not declared in MetricNames.");
         }
         return name;
     }
@@ -199,7 +205,7 @@ public final class Meters {
         }
     }
 
-    /** Sum of all durations; NaN where the metric does not keep one. */
+    /** Returns the sum of all durations, or NaN if the metric does not keep one. */
     static double sumSeconds(Metric metric) {
         return metric instanceof HdrTimer timer ? timer.sumSeconds() : Double.NaN;
     }

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every metric name with its type, labels and help. Immutable. {@code docs/reference/metrics.md} is held to {@link
- * #base()} by a test; parts with many metrics of their own add theirs with {@link #with}.
+ * Declares each metric's name, type, labels and help text. A test checks {@code docs/reference/metrics.md} against
+ * {@link #base()}. Components with many metrics of their own add them through {@link #with}. Immutable.
  */
 public final class MetricNames {
     public static final String ALLOCATIONS = "nexus_allocations_total";
@@ -134,14 +134,14 @@ public final class MetricNames {
         this.byName = byName;
     }
 
-    /** The names that are listed in this class. */
+    /** Returns the metrics that this class declares. */
     public static MetricNames base() {
         SortedMap<String, Metric> names = new TreeMap<>();
         BASE.forEach(metric -> names.put(metric.name(), metric));
         return new MetricNames(names);
     }
 
-    /** These and others, name to help. A name that is known already keeps what it has. */
+    /** Returns a copy with additional metrics. A name that is already declared keeps its description. */
     public MetricNames with(Map<String, String> helpByName) {
         SortedMap<String, Metric> names = new TreeMap<>(byName);
         helpByName.forEach((name, help) -> names.putIfAbsent(name, new Metric(name, null, List.of(), help)));
@@ -152,16 +152,16 @@ public final class MetricNames {
         return byName.get(name);
     }
 
-    /** By name. */
+    /** Returns all metrics, sorted by name. */
     public Collection<Metric> all() {
         return List.copyOf(byName.values());
     }
 
     /**
-     * What is known of a name.
+     * The description of one metric.
      *
-     * @param type null: as what it is registered
-     * @param labels empty also where the part that owns the metric does not list them here
+     * @param type null if the registered metric determines the type
+     * @param labels the label keys; also empty for a metric added through {@link #with}
      */
     public record Metric(String name, @Nullable Type type, List<String> labels, String help) {}
 
@@ -170,7 +170,7 @@ public final class MetricNames {
         GAUGE,
         SUMMARY;
 
-        /** As the text format spells it. */
+        /** Returns the type's name in the Prometheus text format. */
         public String text() {
             return switch (this) {
                 case COUNTER -> "counter";

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.ToLongFunction;
 
-/** What the JVM and the system tell about this process. Read at each scrape, never in between. */
+/** Registers the JVM and operating system metrics of this process. They are read only during a scrape. */
 public final class ProcessMetrics {
     private static final Path STATUS = Path.of("/proc/self/status");
 
@@ -66,7 +66,7 @@ public final class ProcessMetrics {
                 }
             }
         } catch (IOException e) {
-            // Not a system with /proc: the metric is absent.
+            // The metric is omitted on a system without /proc.
             return;
         }
     }

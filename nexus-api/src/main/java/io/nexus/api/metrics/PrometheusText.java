@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes {@link Meters} in Prometheus' text format 0.0.4. Stateless; a scrape takes milliseconds. */
+/** Writes {@link Meters} in the Prometheus text format 0.0.4. Stateless; a scrape takes milliseconds. */
 public final class PrometheusText {
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -50,8 +50,8 @@ public final class PrometheusText {
                 block.sample(name, labels, (double) counting.getCount());
             }
         } catch (RuntimeException e) {
-            // One gauge that cannot be read must not hide the others.
-            LOG.atDebug().addKeyValue("metric", encoded).setCause(e).log("metric could not be read");
+            // One failing gauge must not fail the whole scrape.
+            LOG.atDebug().addKeyValue("metric", encoded).setCause(e).log("Could not read a metric");
         }
     }
 
@@ -85,7 +85,7 @@ public final class PrometheusText {
                 }
             });
         } catch (RuntimeException e) {
-            LOG.atDebug().addKeyValue("metric", name).setCause(e).log("metric could not be read");
+            LOG.atDebug().addKeyValue("metric", name).setCause(e).log("Could not read a metric");
         }
     }
 
@@ -98,7 +98,7 @@ public final class PrometheusText {
                 : MetricNames.Type.COUNTER;
     }
 
-    /** Registries of libraries use dots and dashes. */
+    /** Replaces characters that Prometheus does not allow, such as the dots and dashes in libraries' metric names. */
     private static String legal(String name) {
         StringBuilder out = new StringBuilder(name);
         for (int i = 0; i < out.length(); i++) {
@@ -111,7 +111,7 @@ public final class PrometheusText {
         return out.toString();
     }
 
-    /** The lines of one name: the format wants them together. */
+    /** The samples of one metric name, which the format requires to be contiguous. */
     private static final class Block {
         private final MetricNames.Type type;
         private final List<String> lines = new ArrayList<>();

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
- * How much of something there was in each of the last 90 slots of ten seconds. Costs no thread: whoever counts or looks
- * moves it on. Thread-safe; locks for some additions.
+ * Counts events in each of the last 90 ten-second slots. It has no thread: each update or read advances the slots.
+ * Thread-safe; every call briefly takes a lock.
  */
 public final class Timeline {
     public static final int SLOTS = 90;
@@ -14,24 +14,32 @@ public final class Timeline {
 
     private final LongSupplier nanoClock;
     private final long startNanos;
-    /** One more than is told: the slot under way. */
+    /** A ring buffer with the completed slots and the current one. */
     private final long[] counts = new long[SLOTS + 1];
 
     private long slot;
 
-    /** @param nanoClock {@link System#nanoTime}; the first slot begins now */
+    /**
+     * Starts the first slot.
+     *
+     * @param nanoClock a monotonic clock such as {@link System#nanoTime}
+     */
     public Timeline(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         this.startNanos = nanoClock.getAsLong();
     }
 
-    /** @param count negative where something that was counted before turns out not to be */
+    /**
+     * Adds to the current slot.
+     *
+     * @param count the number of events; negative to correct an earlier count
+     */
     public synchronized void add(long count) {
         moveOn();
         counts[place(slot)] += count;
     }
 
-    /** A second, in each slot that is over since the start, the oldest first; {@value #SLOTS} at most. */
+    /** Returns the events per second of up to {@value #SLOTS} completed slots, oldest first. */
     public synchronized double[] perSecond() {
         moveOn();
         double[] told = new double[(int) Math.min(SLOTS, slot)];

@@ -1,4 +1,4 @@
-/** Every metric name, label and help text, and their text format. Thread-safe. */
+/** Declares and collects a node's metrics, and exports them in the Prometheus text format. Thread-safe. */
 @NullMarked
 package io.nexus.api.metrics;
 

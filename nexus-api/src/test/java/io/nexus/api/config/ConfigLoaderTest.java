@@ -233,16 +233,16 @@ final class ConfigLoaderTest {
                 .containsExactly(
                         "f:2:12 cluster.peer_id: expected letters, digits and . _ : -, at most 128, got \"two words\"",
                         "f:3:10 cluster.peers: expected a list, got \"nexus-1:9002\"",
-                        "f:4:3 cluster.segmets: unknown key: did you mean segments?",
-                        "f:5:13 cluster.segments: expected a whole number from 1 to 64, got the text \"12\"",
-                        "f:8:3 clset.sync_interval: is there twice: remove one of them",
+                        "f:4:3 cluster.segmets: unknown key; did you mean segments?",
+                        "f:5:13 cluster.segments: expected a whole number from 1 to 64, got the string \"12\"",
+                        "f:8:3 clset.sync_interval: duplicate key; remove one of the two",
                         "f:7:18 clset.sync_interval: expected a duration like 5s (units ms, s, m, h), got \"5\"",
                         "f:10:18 hashring.virtual_nodes: expected a whole number from 1 to 1000, got \"many\"",
                         "f:11:16 hashring.replication: expected a whole number from 0 to 7, got \"9\"",
                         "f:13:14 api.grpc_addr: expected an address like :9000 or 10.0.0.1:9000, got \"9000\"",
                         "f:14:14 api.http_addr: expected a host:port or :port, got a list",
                         "f:15:7 node: expected a section with keys below it, got \"7\"",
-                        "f:16:1 clsett: unknown section: did you mean clset?",
+                        "f:16:1 clsett: unknown section; did you mean clset?",
                         "NEXUS_SEGMENTS (cluster.segments): expected a whole number from 1 to 64, got \"0\"",
                         "NEXUS_PEER_TTL (clset.peer_ttl): expected a duration like 5s (units ms, s, m, h), got \"30\"",
                         "limits.request_timeout: 2m is longer than limits.request_timeout_max, 1m");
@@ -284,14 +284,13 @@ final class ConfigLoaderTest {
                 null,
                 Map.of("NEXUS_PEER", "x:1", "NEXUS_SERVICE_HOST", "10.0.0.1", "NEXUS_PORT", "tcp://10.0.0.1:9000"));
         assertThat(loaded.errors()).isEmpty();
-        assertThat(loaded.warnings())
-                .containsExactly("NEXUS_PEER is not a variable of Nexus: did you mean NEXUS_PEERS?");
+        assertThat(loaded.warnings()).containsExactly("NEXUS_PEER is not a Nexus setting. Did you mean NEXUS_PEERS?");
     }
 
     @Test
     void twoServersOnOneAddress_areRefused() {
         assertThat(read(null, Map.of("NEXUS_HTTP_ADDR", "127.0.0.1:9000")).errors())
-                .containsExactly("api.http_addr: 127.0.0.1:9000 is the address of api.grpc_addr too");
+                .containsExactly("api.http_addr: 127.0.0.1:9000 is already used by api.grpc_addr");
         assertThat(read(null, Map.of("NEXUS_HTTP_ADDR", ":0", "NEXUS_GRPC_ADDR", ":0"))
                         .errors())
                 .isEmpty();
@@ -306,8 +305,8 @@ final class ConfigLoaderTest {
             NEXUS_PEERS          | a,b,c,d,e,f,g,h,i | cluster.peers: the list has 10 nodes including this one
             NEXUS_PEER_ADDR      | :0              | NEXUS_PEER_ADDR (cluster.peer_addr): expected an address like :9002
             NEXUS_RAFT_ADDR      | 127.0.0.1:0     | NEXUS_RAFT_ADDR (cluster.raft_addr): expected an address like :9002
-            NEXUS_PEER_ADDR      | n-:9002         | cluster.advertise_host: the other nodes could not reach this one
-            NEXUS_ADVERTISE_HOST | n.example.net.  | cluster.advertise_host: the other nodes could not reach this one
+            NEXUS_PEER_ADDR      | n-:9002         | cluster.advertise_host: other nodes could not reach this node
+            NEXUS_ADVERTISE_HOST | n.example.net.  | cluster.advertise_host: other nodes could not reach this node
             """)
     void addressAmongNodes_thatNoneCouldUse_isRefused(String variable, String value, String error) {
         assertThat(read(null, Map.of(variable, value)).errors())

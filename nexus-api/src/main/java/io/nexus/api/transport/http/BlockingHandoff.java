@@ -6,8 +6,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Gives each request that reaches it to a thread that may block. What lies before it runs on the threads that read the
- * connections, and must not.
+ * Moves each request to a pool thread, which may block. The handlers before this one run on Jetty's selector threads
+ * and must not block.
  */
 final class BlockingHandoff extends Handler.Wrapper {
     @Override
@@ -17,7 +17,7 @@ final class BlockingHandoff extends Handler.Wrapper {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        request.addIdleTimeoutListener(timeout -> false); // to wait for a thread is no fault of the caller
+        request.addIdleTimeoutListener(timeout -> false); // time spent waiting for a thread is not the client's fault
         request.getContext().execute(() -> {
             try {
                 if (!super.handle(request, response, callback)) {

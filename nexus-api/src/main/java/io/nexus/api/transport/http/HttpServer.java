@@ -64,20 +64,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The HTTP server: both dialects and the operators' routes, on a bounded pool of threads. */
+/**
+ * The Javalin and Jetty server behind the HTTP port. It serves the {@code /api/v1} routes, the short routes and the
+ * operations routes on a bounded thread pool.
+ */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int HEADER_BYTES_MAX = 8 << 10;
     private static final int THREADS_MIN = 8;
     private static final int ACCEPTORS = 1;
-    /** They read the connections, and answer what is at hand. */
+    /** Selector threads read the connections, and {@link LookupShortcut} answers cached lookups on them. */
     private static final int SELECTORS_MAX = 4;
 
-    /** Gateways ask for /health every five seconds on the same connection. */
+    /** Idle timeout between requests. A BNG polls /health every five seconds on one connection. */
     private static final long IDLE_MILLIS = 30_000;
-    /** The same while a request is read or answered; more where requests may take longer. */
+    /** Minimum idle timeout while a request is read or answered. A long request timeout raises it. */
     private static final long REQUEST_IDLE_MILLIS = 10_000;
-    /** A body that comes slower than this is somebody who holds threads. */
+    /** A request whose body arrives more slowly is aborted, so that slow clients cannot tie up threads. */
     private static final long BODY_BYTES_PER_SECOND_MIN = 512;
 
     private static final long STOP_MILLIS = 5_000;
@@ -92,17 +95,17 @@ public final class HttpServer implements AutoCloseable {
     private @Nullable Javalin javalin;
 
     /**
-     * What an operator sets.
+     * The server's configuration.
      *
-     * @param address where to listen; port 0: any free one
-     * @param timeout of each request
+     * @param address the listen address; port 0 selects a free port
+     * @param timeout the timeout of each request
      */
     public record Settings(InetSocketAddress address, int threadsMax, int connectionsMax, Duration timeout) {}
 
     /**
-     * What the routes call.
+     * The services that the routes call.
      *
-     * @param clock the cluster's time; throws a {@code ProblemException} while this node cannot tell it
+     * @param clock the cluster's time; it throws a {@code ProblemException} while this node does not know that time
      */
     public record Services(
             AllocationService allocations,
@@ -124,9 +127,9 @@ public final class HttpServer implements AutoCloseable {
         this.meters = meters;
     }
 
-    /** Listens when it returns; throws an unchecked exception if the address cannot be bound. */
+    /** Returns once the server is listening. Throws an unchecked exception if the address cannot be bound. */
     public void start() {
-        // Those that accept and read connections keep a thread for good, and must not take it from the requests.
+        // Acceptors and selectors occupy their threads permanently, so they come on top of the request threads.
         int connecting = ACCEPTORS + selectors;
         QueuedThreadPool threads = new QueuedThreadPool(settings.threadsMax() + connecting, THREADS_MIN + connecting);
         threads.setReservedThreads(0);
@@ -135,7 +138,7 @@ public final class HttpServer implements AutoCloseable {
         javalin = Javalin.create(config -> configure(config, threads)).start();
     }
 
-    /** The port that it listens on; only between start and close. */
+    /** Returns the listening port. The server must be running. */
     public int port() {
         return running().port();
     }
@@ -150,12 +153,12 @@ public final class HttpServer implements AutoCloseable {
     private Javalin running() {
         Javalin running = javalin;
         if (running == null) {
-            throw new IllegalStateException("not started");
+            throw new IllegalStateException("The HTTP server is not running.");
         }
         return running;
     }
 
-    /** Takes nothing new, waits some seconds for requests under way, then ends connections. Idempotent. */
+    /** Rejects new requests, waits a few seconds for those in flight, then closes all connections. Idempotent. */
     @Override
     public void close() {
         Javalin running = javalin;
@@ -166,14 +169,14 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /** Jetty's own graceful stop would also wait for idle connections, which gateways keep open. */
+    /** Waits only for requests. Jetty's graceful stop would also wait for the idle connections that BNGs keep open. */
     private void finishRequests() {
         try {
             graceful.shutdown().get(STOP_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.atInfo().log("HTTP requests that did not end in time are cut off");
+            LOG.atInfo().log("Aborting HTTP requests that did not finish before the shutdown timeout");
         }
     }
 
@@ -190,7 +193,7 @@ public final class HttpServer implements AutoCloseable {
             server.addBean(new NetworkConnectionLimit(settings.connectionsMax(), server));
             Handler.Wrapper first =
                     new LookupShortcut(services.lookups(), services.pools(), settings.timeout(), meters);
-            first.setHandler(new BlockingHandoff()); // Javalin puts its own below the last one
+            first.setHandler(new BlockingHandoff()); // Javalin attaches its handler below the last one
             server.setHandler(first);
         });
         config.jetty.modifyServletContextHandler(handler -> {
@@ -237,7 +240,11 @@ public final class HttpServer implements AutoCloseable {
                         services.clock()));
     }
 
-    /** @param http as Javalin makes it: takes every URI that can be decoded, so ids may have encoded slashes */
+    /**
+     * Creates the listening connector.
+     *
+     * @param http Javalin's configuration, which accepts every decodable URI, so an id may contain encoded slashes
+     */
     private ServerConnector connector(Server server, HttpConfiguration http) {
         http.setSendServerVersion(false);
         // Javalin cannot decode the non-standard UTF-16 escapes and would answer 500.
@@ -268,18 +275,18 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /** What Javalin says by itself: no such route, wrong method, and what it cannot read. */
+    /** Reports an error that Javalin raised: an unknown route, a wrong method or an unreadable request. */
     private static void routingError(HttpResponseException error, Context context) {
         int status = error.getStatus();
         if (error instanceof MethodNotAllowedResponse) {
-            // The only detail it has is the list of methods, under a name that depends on the request.
+            // The exception's only detail is the list of allowed methods. Its key depends on the request.
             context.header("Allow", String.join(", ", error.getDetails().values()));
         }
         String reason = status == 404 ? "NO_SUCH_ROUTE" : status == 405 ? "METHOD_NOT_ALLOWED" : "BAD_REQUEST";
         String message = switch (status) {
-            case 404 -> "there is no " + context.path();
-            case 405 -> context.method() + " is not possible here: see the header Allow";
-            default -> "the request cannot be read";
+            case 404 -> "There is no route " + context.path() + ". See /openapi.json for the routes.";
+            case 405 -> "This route does not support " + context.method() + ". The Allow header lists its methods.";
+            default -> "The request is malformed.";
         };
         Exchange.error(context, status, reason, message, null);
     }

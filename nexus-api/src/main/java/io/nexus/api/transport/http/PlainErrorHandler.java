@@ -8,7 +8,10 @@ import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
-/** Errors of the server below the routes, such as a request that is not HTTP: the status and nothing of the inside. */
+/**
+ * Answers errors that occur before routing, such as malformed HTTP, with a status and an empty body. Jetty's default
+ * error page would reveal internals.
+ */
 final class PlainErrorHandler extends ErrorHandler {
     @Override
     protected void generateResponse(

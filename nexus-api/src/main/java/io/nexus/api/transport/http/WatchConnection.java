@@ -13,8 +13,11 @@ import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of server-sent events: one write under way, and behind it no more than the last words. Never blocks: what
- * goes on after a write runs on Jetty's threads and only says so.
+ * Writes one watch to a client as server-sent events. At most one write is in flight, and the sink is not ready until
+ * it completes, so little more than the final event is ever buffered.
+ *
+ * <p>No method blocks. The mutable fields are guarded by this. Write callbacks run on Jetty's threads, where they only
+ * start the next write and notify the watch.
  */
 final class WatchConnection implements WatchSink {
     private static final String GREETING = "retry: 1000\n\n";
@@ -34,10 +37,10 @@ final class WatchConnection implements WatchSink {
         response.getHeaders()
                 .put(HttpHeader.CONTENT_TYPE, "text/event-stream;charset=utf-8")
                 .put(HttpHeader.CACHE_CONTROL, "no-store")
-                .put("X-Accel-Buffering", "no"); // proxies would collect events otherwise
+                .put("X-Accel-Buffering", "no"); // otherwise a proxy would buffer the events
     }
 
-    /** The head goes out at once, so that the client knows that it is connected. */
+    /** Attaches the watch and sends the response headers at once, so that the client knows that it is connected. */
     void open(Watches.Watch opened) {
         boolean gone;
         synchronized (this) {

@@ -21,13 +21,13 @@ import org.eclipse.jetty.util.Fields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /api/v1/watch}: server-sent events, below the servlet, where a write tells when it is done and no thread
- * waits for it. All other requests go on to the next handler.
+ * Serves {@code GET /api/v1/watch} as server-sent events and passes all other requests to the next handler. It is a
+ * Jetty handler instead of a route because Jetty's writes are asynchronous, so no thread waits for a slow client.
  */
 final class WatchStream extends Handler.Wrapper {
     static final String PATH = "/api/v1/watch";
     private static final String LAST_EVENT_ID = "Last-Event-ID";
-    /** Names as the query spells them. */
+    /** Maps field names of the gRPC request to their names in the HTTP request, for error responses. */
     private static final Map<String, String> SPELLING =
             Map.of("pools", "pool", "subscribers", "subscriber", "prefixes", "prefix", "resume_token", LAST_EVENT_ID);
 
@@ -46,13 +46,13 @@ final class WatchStream extends Handler.Wrapper {
         }
         if (!request.getMethod().equals("GET")) {
             response.getHeaders().put(HttpHeader.ALLOW, "GET");
-            fail(response, callback, 405, "METHOD_NOT_ALLOWED", "only GET is possible here", null);
+            fail(response, callback, 405, "METHOD_NOT_ALLOWED", "This route supports only GET.", null);
             return true;
         }
         try {
             Watches.Request wanted = wanted(request);
             WatchConnection connection = new WatchConnection(response, callback);
-            // A quiet stream is not an idle one; a write that gets nowhere is.
+            // The idle timeout closes a stream whose write is stalled, but not one that merely has no events.
             request.addIdleTimeoutListener(timeout -> connection.isWriting());
             connection.open(watches.open(wanted, connection, "http"));
             count(200);

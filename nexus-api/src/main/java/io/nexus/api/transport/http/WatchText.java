@@ -13,8 +13,9 @@ import io.nexus.statemachine.model.AddressConflict;
 import java.util.List;
 
 /**
- * Watch events as server-sent events (WHATWG HTML, section 9.2): {@code entry}, {@code snapshot-end}, {@code put},
- * {@code delete}, {@code threshold}, {@code resync} and {@code end}, with the token as id. Signs of life are comments. Pure.
+ * Encodes watch events as server-sent events (WHATWG HTML, section 9.2). The event types are {@code entry},
+ * {@code snapshot-end}, {@code put}, {@code delete}, {@code threshold}, {@code resync} and {@code end}. The event id is
+ * the resume token, and heartbeats are comment lines. Stateless.
  */
 final class WatchText {
     private WatchText() {}
@@ -30,10 +31,10 @@ final class WatchText {
             changes(out, changes.changes(), token);
         } else if (event instanceof WatchEvent.Progress progress) {
             out.append(": staleness_ms=").append(progress.stalenessMillis()).append('\n');
-            id(out, token); // an id without data is remembered and not dispatched
+            id(out, token); // a client stores an id without data but dispatches no event
             out.append('\n');
         } else if (event instanceof WatchEvent.Resync resync) {
-            out.append("id\n"); // whoever comes back before the snapshot's end must begin anew
+            out.append("id\n"); // clears the id: a client that reconnects mid-snapshot must start over
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             json.put("reason", resync.cause().name()).put("message", resync.message());
             event(out, "resync", json.put("snapshot_follows", resync.snapshotFollows()));
@@ -53,7 +54,7 @@ final class WatchText {
         return out.toString();
     }
 
-    /** Only the last of a batch has the token: nobody goes on from the middle of one. */
+    /** Only the last change of a batch carries the resume token, because a watch cannot resume within a batch. */
     private static void changes(StringBuilder out, List<WatchChange> changes, String token) {
         for (int i = 0; i < changes.size(); i++) {
             WatchChange change = changes.get(i);

@@ -29,14 +29,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Accounting at feature level 0, which has one lease for each user name and must agree with nodes of the first release.
- * {@link SessionAccounting} replaces it once the upgrade is finalized.
+ * Handles accounting at feature level 0, which has one lease for each user name and must behave like nodes of the first
+ * release. {@link SessionAccounting} replaces it once the upgrade is finalized.
  *
- * <p>What gateways report keeps addresses and gives them back. Start and Interim-Update extend what the subscriber uses, and
- * take it again where its lease has ended meanwhile; Stop releases it; Accounting-On and -Off release all of the gateway.
- * Concerned is what was given through that gateway; what is permanent stays until somebody else releases it. Only owners
- * of pools that a report is about are asked: whoever is away stands in the way of no other pool. Thread-safe, never
- * blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
+ * <p>Start and Interim-Update renew the subscriber's leases, and allocate a reported address again if its lease has
+ * expired. Stop releases them. Accounting-On and Accounting-Off release all leases of the BNG. A report releases only
+ * leases that were allocated through its BNG, and a Stop never releases a permanent allocation. Only the leaders of the
+ * affected pools are contacted, so an unavailable leader does not delay other pools.
+ *
+ * <p>Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
  */
 final class BaseLevelAccounting {
     private static final Requests.Freshness OWNERS = new Requests.Freshness("", 0, true);
@@ -68,7 +69,7 @@ final class BaseLevelAccounting {
         return restarts.report(packet, deadlineNanos);
     }
 
-    /* --------------- the session goes on --------------- */
+    /* --------------- Start and Interim-Update --------------- */
 
     CompletableFuture<Void> keep(RadiusPacket packet, String space, long deadlineNanos) {
         return sessions.standing(packet).thenCompose(standing -> switch (standing) {
@@ -90,8 +91,8 @@ final class BaseLevelAccounting {
     }
 
     /**
-     * All that a former session may keep: what the latest one took over is not its own any more, nor is that in whose place
-     * the gateway names something else.
+     * Returns renewals for the leases at this BNG, which is all that a superseded session may keep. It cannot renew a
+     * lease that moved to the latest session's BNG, or one for which its BNG reports another address.
      */
     private List<AllocateRequest> stillThere(RadiusPacket packet, List<AllocationView> holdings) {
         List<AllocateRequest> wanted = new ArrayList<>();
@@ -104,7 +105,7 @@ final class BaseLevelAccounting {
         return wanted;
     }
 
-    /** Gateways do not name everything, but what they name of one kind is all that there is of it. */
+    /** A BNG may omit a kind of address, but if it reports one kind, it reports every address of that kind. */
     private static boolean mayBeUsed(RadiusPacket packet, AllocationView holding) {
         Prefix prefix = holding.allocation().prefix();
         List<Prefix> named = packet.addresses();
@@ -115,6 +116,10 @@ final class BaseLevelAccounting {
         return RadiusAttribute.defaultFor(prefix.family(), prefix.length());
     }
 
+    /**
+     * Returns the requests for the latest session: it renews its leases, takes over reported ones from another BNG, and
+     * allocates reported addresses that it does not hold.
+     */
     private List<AllocateRequest> used(RadiusPacket packet, String space, List<AllocationView> holdings) {
         List<AllocateRequest> wanted = stillThere(packet, holdings);
         List<Prefix> missing = new ArrayList<>(packet.addresses());
@@ -132,12 +137,12 @@ final class BaseLevelAccounting {
                     .ifPresent(pool -> wanted.add(request(packet, pool, prefix, RadiusLease.seconds(pool.spec()))));
         }
         if (wanted.isEmpty()) {
-            pools.ages().requireRecentCatalogue(); // it may be of a pool that only other nodes know
+            pools.ages().requireRecentCatalogue(); // the address may be in a pool that only other nodes know
         }
         return wanted;
     }
 
-    /** Others are in use too: static ones that a pool leaves out, and what is a part of a prefix. */
+    /** Returns false for addresses that are in use but never allocated: excluded static ones, and parts of a prefix. */
     private static boolean isGivenOut(PoolSpec pool, Prefix prefix) {
         AddressPlan plan = AddressPlan.of(pool);
         OptionalLong unit = plan.unit(prefix);
@@ -152,9 +157,12 @@ final class BaseLevelAccounting {
         return RadiusLease.request(packet, pool.spec().id(), prefix.toString(), seconds);
     }
 
-    /* --------------- it is over --------------- */
+    /* --------------- Stop --------------- */
 
-    /** Whether it is the latest session is asked last: the next login says that it begins before it takes anything. */
+    /**
+     * Checks only after the lookup whether the session is still the latest. That order is safe because the next login
+     * writes its session record before it allocates anything.
+     */
     CompletableFuture<Void> stop(RadiusPacket packet, String space, long deadlineNanos) {
         return held(packet, space, deadlineNanos)
                 .thenCompose(held -> sessions.stop(packet, deadlineNanos)
@@ -164,8 +172,8 @@ final class BaseLevelAccounting {
     }
 
     /**
-     * What the subscriber holds, by the word of its owners. Of which pools that is, this node's store knows; the session's
-     * own address says it where the login was a moment ago.
+     * Reads the subscriber's allocations from the leaders. The local replica tells which pools to ask. The session's
+     * own addresses add the pools of a login that the replica does not show yet.
      */
     private CompletableFuture<List<AllocationView>> held(RadiusPacket packet, String space, long deadlineNanos) {
         return lookups.known(packet.subscriber())
@@ -225,7 +233,7 @@ final class BaseLevelAccounting {
         return holding.allocation().attachment().gateway().equals(packet.gateway());
     }
 
-    /** What a DHCPv6 client has under its own name is that client's business. */
+    /** An allocation with a DUID belongs to a DHCPv6 client, and RADIUS leaves it alone. */
     private static boolean isPlain(AllocationView holding) {
         return holding.allocation().owner().duid().length == 0;
     }

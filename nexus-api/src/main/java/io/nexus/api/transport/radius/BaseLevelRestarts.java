@@ -8,20 +8,22 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * BNG restarts at feature level 0; {@link BngRestarts} replaces this class once the upgrade is finalized.
+ * Handles Accounting-On and Accounting-Off at feature level 0 by releasing the BNG's leases. {@link BngRestarts}
+ * replaces this class once the upgrade is finalized.
  *
- * <p>Gateways that restarted, or are about to: their sessions are over. A report is repeated until it is answered, and the
- * gateway has new sessions by then, so what counts is when it restarted: Acct-Delay-Time says so, from the time when the
- * RADIUS server got the report, which asks one node after the other. For a gateway that does not send that, or sends the
- * same packet with 0 again, it is the time of the first report, which this node remembers until it has done what was asked.
- * Thread-safe, never blocks.
+ * <p>A BNG retransmits the report until it is answered, and may have new sessions by then. So only leases from before
+ * the restart may be released. The restart time is the time at which the RADIUS server received the report, minus
+ * Acct-Delay-Time; the server may have tried other nodes since. If the BNG omits Acct-Delay-Time or repeats it as 0,
+ * the time of the first report counts, which this node remembers until the release has succeeded.
+ *
+ * <p>Thread-safe, never blocks.
  */
 final class BaseLevelRestarts {
-    /** More than one second of Acct-Delay-Time may be, and what clocks of nodes differ. */
+    /** Covers the one-second resolution of Acct-Delay-Time and the clock skew between nodes. */
     private static final long SLACK_MILLIS = 5_000;
-    /** Whoever reports nothing for so long reports another restart. */
+    /** A report after a longer silence is about a new restart. */
     private static final long REPEATED_WITHIN_MILLIS = 600_000;
-    /** Of more gateways that wait at one time the oldest is forgotten. */
+    /** If more BNGs have a pending restart, the oldest entry is dropped. */
     private static final int WAITING_MAX = 1_024;
 
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -29,7 +31,7 @@ final class BaseLevelRestarts {
     private final BngReleaseService gateways;
     private final InstantSource clock;
 
-    private final Map<String, Waiting> waiting = new LinkedHashMap<>() { // by gateway; guarded by itself
+    private final Map<String, Waiting> waiting = new LinkedHashMap<>() { // by BNG id; guarded by itself
                 @Override
                 protected boolean removeEldestEntry(Map.Entry<String, Waiting> eldest) {
                     return size() > WAITING_MAX;
@@ -41,10 +43,10 @@ final class BaseLevelRestarts {
         this.clock = clock;
     }
 
-    /** A restart of which not every session is ended yet. */
+    /** A restart whose sessions have not all been released yet. */
     private record Waiting(long restartedMillis, long reportedMillis) {}
 
-    /** Releases what the gateway's subscribers had before, and do not use again since. */
+    /** Releases the leases that the BNG's subscribers had before the restart and have not renewed since. */
     CompletableFuture<Void> report(RadiusPacket packet, long deadlineNanos) {
         long now = clock.millis();
         long delaySeconds = Math.min(packet.whole("Acct-Delay-Time"), now / MILLIS_PER_SECOND);

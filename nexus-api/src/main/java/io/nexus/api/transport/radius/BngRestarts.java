@@ -47,7 +47,7 @@ final class BngRestarts {
         this.clock = clock;
     }
 
-    /** What the first round found in one pool. */
+    /** The result of the first round for one pool. */
     private record Survey(PoolEntry pool, List<Bng> bngs, long restartedAtMillis) {}
 
     CompletableFuture<Void> report(RadiusPacket packet, long deadlineNanos) {
@@ -76,7 +76,10 @@ final class BngRestarts {
         });
     }
 
-    /** The meta group remembers the packet too, because the pool's own group may be unavailable when the first copy comes. */
+    /**
+     * Runs the first round for one pool. The meta group remembers the packet too, because the pool's Raft group may be
+     * unavailable when the packet first arrives.
+     */
     private CompletableFuture<Survey> survey(
             PoolEntry pool,
             RadiusPacket packet,
@@ -116,7 +119,7 @@ final class BngRestarts {
         return Futures.all(parts).thenApply(done -> true);
     }
 
-    /** Part after part, so that no other request waits long behind one. */
+    /** Ends the sessions in chunks, so that no command delays other requests for long. */
     private CompletableFuture<Boolean> endFrom(
             Survey survey, Bng bng, boolean isUnbound, long fromUnit, long deadlineNanos) {
         return leases.submit(

@@ -6,11 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one lease of a login comes from.
+ * The pool or pool group from which a login takes one lease.
  *
- * @param id of a pool or a pool group
+ * @param id the id of the pool or pool group
  * @param poolIds the pool itself, or the pools of the group
- * @param leaseSeconds in a group that of its pool with the shortest leases, because it sets the BNG's report interval
+ * @param leaseSeconds the lease time; for a pool group the shortest of its pools, because it sets the BNG's report
+ *     interval
  * @param requested a static address that the RADIUS server has chosen; null for any
  */
 record LeaseSource(

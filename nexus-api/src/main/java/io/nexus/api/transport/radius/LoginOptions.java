@@ -6,10 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the RADIUS server's configuration says about a login.
+ * The options that the RADIUS server's configuration sets for a login.
  *
- * @param poolIds pools and pool groups, of which the first counts for each attribute; empty for those of the realm's ISP
- * @param space of static addresses; empty for that of the login's pools
+ * @param poolIds pools and pool groups, of which the first counts for each attribute; empty for those of the realm's
+ *     ISP
+ * @param space the address space of static addresses; empty for that of the login's pools
  * @param acceptsUnmanaged a user without pools is admitted untouched instead of refused
  * @param rejectsSecondLine null for the ISP's policy
  * @param admitsPartial null for the ISP's policy

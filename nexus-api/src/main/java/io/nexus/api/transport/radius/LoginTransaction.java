@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the leases of one login, which may lie in different Raft groups, and gives them back if the login fails. */
+/** Allocates the leases of one login, which may be in different Raft groups, and rolls them back if the login fails. */
 interface LoginTransaction {
     CompletableFuture<Granted> take(LeaseSource source, long deadlineNanos);
 
@@ -16,7 +16,7 @@ interface LoginTransaction {
     /** Records the accepted login. Returns the value of its Class attribute, or an empty string. */
     CompletableFuture<String> commit(List<Given> given, long deadlineNanos);
 
-    /** Called after a rejected login has given its leases back. */
+    /** Called after the leases of a rejected login have been rolled back. */
     default CompletableFuture<?> abort(long deadlineNanos) {
         return CompletableFuture.completedFuture(null);
     }

@@ -29,7 +29,7 @@ public final class RadiusAccess {
     /** No Stop follows a rejection, so a rollback goes on after the request's own deadline. */
     private static final long ROLLBACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The answer waits this long for the rollback. */
+    /** The response waits this long for the rollback. */
     private static final long ROLLBACK_WAIT_MILLIS = 500;
 
     private final AllocationService allocations;
@@ -54,7 +54,7 @@ public final class RadiusAccess {
         IspSpec isp = ispOf(packet.realm());
         boolean isUnmanaged = options.poolIds().isEmpty() && isp == null;
         if (isUnmanaged) {
-            catalogue.ages().requireRecentCatalogue(); // the answer is final, and the realm may be new
+            catalogue.ages().requireRecentCatalogue(); // the response is final, and the realm may be new
         }
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
         return selector.select(packet, poolIds, options.space(), deadlineNanos).thenCompose(sources -> {
@@ -113,7 +113,7 @@ public final class RadiusAccess {
 
     private CompletableFuture<List<Given>> takeAll(
             LoginTransaction login, List<LeaseSource> sources, boolean admitsPartial, long deadlineNanos) {
-        // A partial login needs time to answer after a Raft group has failed to.
+        // A partial login needs time left to respond after a Raft group has timed out.
         long untilNanos = admitsPartial && sources.size() > 1 ? Futures.share(deadlineNanos, 2) : deadlineNanos;
         return Futures.all(sources.stream()
                         .map(source -> login.take(source, untilNanos)
@@ -148,7 +148,7 @@ public final class RadiusAccess {
                 .thenCompose(done -> CompletableFuture.failedFuture(rejection));
     }
 
-    /** Never fails: a lease that cannot be given back expires. */
+    /** Never fails: a lease that cannot be rolled back expires. */
     private static CompletableFuture<Boolean> giveBack(LoginTransaction login, List<Taken> results) {
         long deadlineNanos = System.nanoTime() + ROLLBACK_TIMEOUT_NANOS;
         return CompletableFuture.allOf(results.stream()

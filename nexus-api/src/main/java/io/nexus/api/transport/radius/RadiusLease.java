@@ -8,9 +8,12 @@ import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.PoolSpec;
 import org.jspecify.annotations.Nullable;
 
-/** How RADIUS asks for addresses: always for a time, because a Stop may get lost. */
+/**
+ * Computes lease times and builds allocate requests for RADIUS. RADIUS always asks for a limited lease, because a Stop
+ * may be lost.
+ */
 final class RadiusLease {
-    /** In pools that have no lease time. */
+    /** The lease time in pools that define none. */
     private static final long DEFAULT_SECONDS = 86_400;
 
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -32,9 +35,9 @@ final class RadiusLease {
     }
 
     /**
-     * For how long what the subscriber has is extended: as the pool says now. What was given for longer is extended so that
-     * one report may get lost: its gateway reports as often as it was told at the login, whatever lease time the pool was
-     * given since.
+     * Returns the lease time for a renewal, normally the pool's current one. If the pool's lease time has been
+     * shortened, the BNG still reports at the interval that it got at login. The renewal then lasts long enough for one
+     * such report to be lost.
      */
     static long seconds(PoolSpec pool, Allocation had, long nowMillis) {
         long seconds = seconds(pool);
@@ -44,11 +47,12 @@ final class RadiusLease {
     }
 
     /**
-     * An allocate, which also extends what the subscriber has.
+     * Builds an allocate request, which also renews a lease that the subscriber already has.
      *
-     * @param poolId of a pool or a group
-     * @param ip exactly this one; empty: any
-     * @param seconds for how long, more than 0: without a time it would be for good in a pool that has no lease time
+     * @param poolId the id of a pool or a pool group
+     * @param ip the requested address; empty for any
+     * @param seconds the lease time, which must be positive: 0 would allocate permanently in a pool without a lease
+     *     time
      */
     static AllocateRequest request(RadiusPacket packet, String poolId, String ip, long seconds) {
         return AllocateRequest.newBuilder()

@@ -13,18 +13,21 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The attributes of an Access-Accept: what was given, and what the pools and the ISP say besides. Pure. */
+/**
+ * Builds the attributes of an Access-Accept from the granted leases, their pools and the ISP's configuration.
+ * Stateless.
+ */
 final class RadiusReply {
-    /** A lease outlives two reports that get lost. */
+    /** Three reports per lease time let a lease survive two lost reports. */
     static final int REPORTS_PER_LEASE = 3;
-    /** RFC 2869, section 5.16. */
+    /** The shortest Acct-Interim-Interval that RFC 2869, section 5.16, allows. */
     static final long REPORT_SECONDS_MIN = 60;
 
     static final String INTERVAL = "Acct-Interim-Interval";
 
     private RadiusReply() {}
 
-    /** A lease of the login, and where it came from. */
+    /** A lease of the login and its source. */
     record Given(AllocationView holding, LeaseSource source) {}
 
     /**

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RadiusSessions {
     private static final Logger LOG = LoggerFactory.getLogger(RadiusSessions.class);
-    /** Clocks of nodes, and the way from the Access-Accept to the session. */
+    /** Covers the clock skew between nodes and the delay between the Access-Accept and the start of the session. */
     private static final long SLACK_SECONDS = 5;
 
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -40,12 +40,12 @@ public final class RadiusSessions {
     private final InstantSource clock;
     private final StoppedSessions stopped = new StoppedSessions();
 
-    /** What the session of a report is to its subscriber. */
+    /** The state of a reported session, compared with the subscriber's session record. */
     enum Standing {
         LATEST,
-        /** Another one has begun since. */
+        /** A newer session has started. */
         FORMER,
-        /** It ended, and no other has begun since. */
+        /** The session has ended, and no newer one has started. */
         STOPPED
     }
 
@@ -62,7 +62,7 @@ public final class RadiusSessions {
         return clock.millis() / MILLIS_PER_SECOND;
     }
 
-    /** When the session that an accounting packet tells of began. */
+    /** Returns the start time of the session that an accounting packet reports. */
     private long beganSeconds(RadiusPacket packet) {
         return packet.receivedMillis(clock.millis()) / MILLIS_PER_SECOND
                 - packet.whole("Acct-Delay-Time")
@@ -70,16 +70,16 @@ public final class RadiusSessions {
     }
 
     /**
-     * A subscriber logs in.
+     * A login in flight at feature level 0.
      *
-     * @param before the record of the session before; empty: there was none
-     * @param version of the record of this one; empty: it could not be written
+     * @param before the fields of the previous session record; empty if there was none
+     * @param version the version of this login's record; empty if it could not be written
      */
     record Login(RadiusPacket packet, Map<String, Object> before, String version) {}
 
     /**
-     * To be called before anything is given: from then on whatever session there was is not the one that counts any more,
-     * and its end releases nothing.
+     * Records a login before anything is allocated. From then on the previous session is superseded, and its Stop
+     * releases nothing.
      */
     CompletableFuture<Login> begin(RadiusPacket packet, long deadlineNanos) {
         return records.get(RecordKind.SESSION, packet.subscriber())
@@ -88,7 +88,7 @@ public final class RadiusSessions {
                         .thenApply(version -> new Login(packet, before, version)));
     }
 
-    /** The subscriber was let in. */
+    /** Adds the allocated address to the record of an accepted login. */
     CompletableFuture<Void> accepted(Login login, List<Given> given, long deadlineNanos) {
         if (login.version.isEmpty() || given.isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -98,7 +98,7 @@ public final class RadiusSessions {
                 .thenAccept(version -> {});
     }
 
-    /** The subscriber was not let in: the session before still counts, unless yet another has begun. */
+    /** Restores the previous session record after a rejected login, unless a newer login has replaced the record. */
     CompletableFuture<Void> refused(Login login, long deadlineNanos) {
         String subscriber = login.packet.subscriber();
         if (login.version.isEmpty()) {
@@ -148,7 +148,7 @@ public final class RadiusSessions {
                         : reported(packet, deadlineNanos));
     }
 
-    /** The gateway says that the session is there. */
+    /** Records that the BNG has reported the session as active. */
     CompletableFuture<Void> reported(RadiusPacket packet, long deadlineNanos) {
         return put(packet, "active", ip(packet), beganSeconds(packet), "", deadlineNanos)
                 .thenAccept(version -> {});
@@ -158,7 +158,7 @@ public final class RadiusSessions {
         return packet.addresses().isEmpty() ? "" : packet.addresses().get(0).address();
     }
 
-    /** What the subscriber uses: as the packet says, else as it was recorded. */
+    /** Returns the subscriber's addresses from the packet or, if it has none, from the session record. */
     CompletableFuture<List<Prefix>> addresses(RadiusPacket packet) {
         List<Prefix> told = packet.addresses();
         return told.isEmpty()
@@ -175,13 +175,13 @@ public final class RadiusSessions {
                 recorded.fields().getOrDefault("ip", "").toString());
     }
 
-    /** Empty also if it cannot be read. */
+    /** Returns the session record, or nothing if it is missing or cannot be read. */
     private CompletableFuture<Optional<View>> recorded(RadiusPacket packet) {
         return records.get(RecordKind.SESSION, packet.subscriber())
                 .handle((found, thrown) -> Optional.ofNullable(found));
     }
 
-    /** The version that was written; empty: none was. */
+    /** Like {@link #write}, but returns an empty version instead of failing. */
     private CompletableFuture<String> put(
             RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
         return write(packet, state, ip, startedSeconds, ifMatch, deadlineNanos).handle((version, thrown) -> {
@@ -190,7 +190,7 @@ public final class RadiusSessions {
         });
     }
 
-    /** The version that was written. */
+    /** Writes the session record and returns its new version. */
     private CompletableFuture<String> write(
             RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
         Map<String, Object> fields = new HashMap<>(Map.of(
@@ -210,9 +210,10 @@ public final class RadiusSessions {
     }
 
     /**
-     * A session ends. It is noted before anything is released, and for a while: a report that comes late takes nothing.
+     * Marks the session as stopped before anything is released. The record stays for a while, so that a late report
+     * does not allocate the address again.
      *
-     * @return false if the subscriber has begun another session since
+     * @return false if the subscriber has started a newer session
      */
     CompletableFuture<Boolean> stop(RadiusPacket stop, long deadlineNanos) {
         return stop(stop, STOP_ATTEMPTS, deadlineNanos);
@@ -229,13 +230,17 @@ public final class RadiusSessions {
                     return switch (Problems.of(thrown).reason()) {
                         case NO_SUCH_RECORD -> end(stop, RecordService.NONE, attempts, deadlineNanos);
                         case NODE_STARTING -> end(stop, "", attempts, deadlineNanos);
-                        default -> CompletableFuture.<Boolean>failedFuture(thrown); // the gateway says it again
+                        default -> CompletableFuture.<Boolean>failedFuture(thrown); // the BNG retransmits the Stop
                     };
                 })
                 .thenCompose(Function.identity());
     }
 
-    /** @param before version of the record that is replaced */
+    /**
+     * Writes the stopped state.
+     *
+     * @param before the version of the record to replace
+     */
     private CompletableFuture<Boolean> end(RadiusPacket stop, String before, int attempts, long deadlineNanos) {
         return write(stop, STOPPED, ip(stop), beganSeconds(stop), before, deadlineNanos)
                 .thenApply(version -> {
@@ -247,7 +252,7 @@ public final class RadiusSessions {
                         noteMissing(thrown);
                         return CompletableFuture.completedFuture(true);
                     }
-                    // The subscriber may just have logged in again: then it is another session's address.
+                    // The subscriber may just have logged in again, and the address then belongs to the new session.
                     return attempts > 1
                             ? stop(stop, attempts - 1, deadlineNanos)
                             : CompletableFuture.failedFuture(thrown);
@@ -266,8 +271,8 @@ public final class RadiusSessions {
     }
 
     /**
-     * Of the session that a gateway says is there. Another name alone does not make it a former one: it may be that of the
-     * latest session, of which this is the first report to arrive.
+     * Classifies the session of a Start or Interim-Update. A different session id alone does not make it superseded,
+     * because this may be the first report of the latest session.
      */
     CompletableFuture<Standing> standing(RadiusPacket report) {
         return recorded(report)
@@ -290,7 +295,7 @@ public final class RadiusSessions {
                 && !recorded.fields().getOrDefault("session_id", "").equals("");
     }
 
-    /** Gateways name sessions each for itself. */
+    /** A session id is unique only within its BNG. */
     private static boolean isOf(View recorded, RadiusPacket packet) {
         return areNamed(recorded, packet)
                 && packet.text("Acct-Session-Id").equals(recorded.fields().get("session_id"))
@@ -311,7 +316,7 @@ public final class RadiusSessions {
 
     private static void noteMissing(@Nullable Throwable thrown) {
         if (thrown != null) {
-            LOG.atDebug().addKeyValue("reason", Problems.of(thrown).reason()).log("a session was not written down");
+            LOG.atDebug().addKeyValue("reason", Problems.of(thrown).reason()).log("Could not update a session record");
         }
     }
 }

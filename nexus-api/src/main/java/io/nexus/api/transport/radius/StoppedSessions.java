@@ -6,23 +6,28 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The sessions that ended here not long ago: their records are deleted when no report of them comes any more. A node that
- * restarts has forgotten them; such a record stays until the subscriber's next session. Thread-safe, never blocks.
+ * Tracks the sessions that recently stopped on this node, so that their records can be deleted once no late report is
+ * expected. The list is not persistent: after a restart, a stopped record stays until the subscriber's next session.
+ * Thread-safe, never blocks.
  */
 final class StoppedSessions {
-    /** Gateways repeat a report for minutes. */
+    /** A BNG may retransmit a report for minutes. */
     private static final long KEPT_MILLIS = 600_000;
-    /** Of more the oldest is let go before its time. */
+    /** Beyond this number, the oldest record is deleted early. */
     private static final int KEPT_MAX = 32_768;
-    /** What ended together is not deleted together. */
+    /** Spreads out the deletions after many sessions have stopped at once. */
     private static final int DUE_MAX = 2;
 
-    private final Deque<Stopped> kept = new ArrayDeque<>(); // the oldest first; guarded by this
+    private final Deque<Stopped> kept = new ArrayDeque<>(); // oldest first; guarded by this
 
-    /** @param version of its record */
+    /**
+     * A stopped session.
+     *
+     * @param version the version of its session record
+     */
     record Stopped(String subscriber, String version, long atMillis) {}
 
-    /** Takes one more; those of which the records can be deleted now. */
+    /** Adds a stopped session and returns the sessions whose records can be deleted now. */
     synchronized List<Stopped> add(Stopped latest) {
         kept.addLast(latest);
         List<Stopped> due = new ArrayList<>();

@@ -24,13 +24,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocations and pools as the gateways under /api/v1 read them: {@code ip} is a bare address, times are RFC 3339, and
- * what is not there is left out.
+ * Writes allocations and pools in the JSON format of {@code /api/v1}, which BNGs read. {@code ip} is an address without
+ * a prefix length, times are RFC 3339, and fields without a value are omitted.
  */
 public final class ApiV1Json {
     private static final HexFormat MAC = HexFormat.ofDelimiter(":");
     private static final HexFormat DUID = HexFormat.of();
-    /** What a pool shows and nobody can set. */
+    /** The read-only fields of a pool. */
     public static final Set<String> POOL_STATE = Set.of(
             "instance",
             "segment",
@@ -47,7 +47,11 @@ public final class ApiV1Json {
 
     private ApiV1Json() {}
 
-    /** @param owner of a pool: the node that decides about the allocation, null while it is unknown */
+    /**
+     * Returns the allocation with the {@code node_id} of its leader.
+     *
+     * @param owner returns the leader of a pool's segment, or null while it is unknown
+     */
     public static ObjectNode allocation(AllocationView holding, Function<PoolEntry, @Nullable String> owner) {
         ObjectNode json = allocation(holding);
         String node = holding.pool() == null ? null : owner.apply(holding.pool());
@@ -101,7 +105,11 @@ public final class ApiV1Json {
         }
     }
 
-    /** @param staleness in milliseconds; -1: not known */
+    /**
+     * Returns an object with the {@code as_of} field.
+     *
+     * @param staleness in milliseconds, or -1 if unknown
+     */
     public static ObjectNode asOf(long staleness, String position) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.putObject("as_of").put("staleness_ms", staleness).put("position", position);
@@ -164,7 +172,7 @@ public final class ApiV1Json {
         return Math.rint(rate * 10) / 10;
     }
 
-    /** A pool without its use. */
+    /** Returns the definition of a pool, without its utilization. */
     public static ObjectNode pool(PoolEntry entry) {
         PoolSpec spec = entry.spec();
         ObjectNode json = JsonNodeFactory.instance

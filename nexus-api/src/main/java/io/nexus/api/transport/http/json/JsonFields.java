@@ -19,17 +19,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON object of a request. Strict about types, so that a slip shows; fields that nobody asks for are ignored, unless
- * {@link #refuseOthers} is called. A missing field and null mean the same. What is wrong is a {@code ProblemException} that
- * names the field. Not thread-safe.
+ * Gives typed access to the JSON object in a request body. Values are never coerced, so a client's mistake causes an
+ * error. A null field counts as missing. Fields that the route does not read are ignored unless it calls
+ * {@link #refuseOthers}. Every error is a {@code ProblemException} that names the field. Not thread-safe.
  */
 public final class JsonFields {
     private static final int DEPTH_MAX = 32;
     private static final int NUMBER_LENGTH_MAX = 32;
     private static final String BODY = "body";
     /**
-     * What the other dialect and the messages call the same. Passed over like any unknown field, such a name would make a
-     * lease permanent.
+     * Aliases between the {@code /api/v1} names and the gRPC names. If an alias of the lease time were ignored like any
+     * unknown field, the lease would silently become permanent.
      */
     private static final Map<String, List<String>> OTHER_NAMES = Map.of(
             "ttl", List.of("ttl_seconds", "default_ttl_seconds"),
@@ -47,12 +47,12 @@ public final class JsonFields {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
-    /** Takes the last of several fields with one name. */
+    /** Accepts duplicate field names and keeps the last value. */
     private static final JsonMapper REPEATING = MAPPER.rebuild()
             .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** So many letters tell which field is meant. */
+    /** A suggestion for an unknown field must share at least this many characters with it. */
     private static final int ALIKE_MIN = 3;
 
     private final JsonNode object;
@@ -77,17 +77,20 @@ public final class JsonFields {
             node = mapper.readTree(body);
         } catch (StreamConstraintsException e) {
             throw wrong(
-                    BODY, "JSON is nested deeper than %d or has a number longer than %d", DEPTH_MAX, NUMBER_LENGTH_MAX);
+                    BODY,
+                    "must not be nested deeper than %d levels or contain a number longer than %d characters",
+                    DEPTH_MAX,
+                    NUMBER_LENGTH_MAX);
         } catch (JsonProcessingException e) {
-            throw wrong(BODY, "is not one valid JSON object: %s", where(e));
+            throw wrong(BODY, "is not a single valid JSON object (%s)", where(e));
         } catch (IOException e) {
-            throw wrong(BODY, "is not one valid JSON object");
+            throw wrong(BODY, "is not a single valid JSON object");
         }
         if (node.isMissingNode()) {
-            throw wrong(BODY, "is empty: a JSON object is expected");
+            throw wrong(BODY, "must be a JSON object, but is empty");
         }
         if (!node.isObject()) {
-            throw wrong(BODY, "is %s: a JSON object is expected", kind(node));
+            throw wrong(BODY, "must be a JSON object, not %s", kind(node));
         }
         return node;
     }
@@ -98,9 +101,10 @@ public final class JsonFields {
     }
 
     /**
-     * To be called when everything was asked for: fails if there is any other field, which would be lost without a word.
+     * Fails if the body has a field that the route has not read, and that would otherwise be dropped silently. Call
+     * this after reading all fields.
      *
-     * @param shown what only answers have: it may be sent back, and is passed over
+     * @param shown read-only response fields, which a client may send back and which are ignored
      */
     public void refuseOthers(Set<String> shown) {
         for (String name : names()) {
@@ -108,8 +112,8 @@ public final class JsonFields {
                 String meant = alike(name);
                 throw wrong(
                         name,
-                        "is not known here%s Known are %s",
-                        meant == null ? "." : ": did you mean " + meant + "?",
+                        "is not a known field%s The known fields are %s.",
+                        meant == null ? "." : "; did you mean " + meant + "?",
                         String.join(", ", asked));
             }
         }
@@ -122,7 +126,7 @@ public final class JsonFields {
                                 OTHER_NAMES.getOrDefault(field, List.of()).contains(name));
     }
 
-    /** The one field that is most like the name; null: none is, or several are. */
+    /** Returns the known field that is most similar to the name, or null if there is none or a tie. */
     private @Nullable String alike(String name) {
         String nearest = null;
         int most = ALIKE_MIN - 1;
@@ -138,7 +142,10 @@ public final class JsonFields {
         return nearest;
     }
 
-    /** How many letters they share, if one is in the other or half of the name is how the field begins; else 0. */
+    /**
+     * Returns the length of the shorter name if one contains the other. Otherwise returns the length of their common
+     * prefix if it covers half of {@code name}, or else 0.
+     */
     private static int common(String name, String field) {
         int shorter = Math.min(name.length(), field.length());
         if (name.contains(field) || field.contains(name)) {
@@ -151,17 +158,20 @@ public final class JsonFields {
         return 2 * common >= name.length() ? common : 0;
     }
 
-    /** Empty if it is missing. */
+    /** Returns a string field, or an empty string if it is missing. */
     public String text(String field) {
         JsonNode node = ask(field);
         return absent(node) ? "" : text(field, node);
     }
 
-    /** The same of what narrows a change: empty where it is there, it would be lost, and more be changed than meant. */
+    /**
+     * Like {@link #text(String)}, but rejects an empty string. Use it for a field that narrows a change: an empty value
+     * would count as missing and widen the change.
+     */
     public String given(String field) {
         String text = text(field);
         if (text.isEmpty() && !absent(object.path(field))) {
-            throw wrong(field, "is empty: give a value, or leave it out");
+            throw wrong(field, "must not be empty; give a value or omit the field");
         }
         return text;
     }
@@ -170,7 +180,7 @@ public final class JsonFields {
         JsonNode node = ask(field);
         List<String> texts = new ArrayList<>();
         if (!absent(node)) {
-            require(node.isArray(), field, "an array of texts", node);
+            require(node.isArray(), field, "an array of strings", node);
             node.forEach(element -> texts.add(text(field, element)));
         }
         return texts;
@@ -180,13 +190,13 @@ public final class JsonFields {
         JsonNode node = ask(field);
         Map<String, String> texts = new TreeMap<>();
         if (!absent(node)) {
-            require(node.isObject(), field, "an object of texts", node);
+            require(node.isObject(), field, "an object with string values", node);
             node.properties().forEach(entry -> texts.put(entry.getKey(), text(field, entry.getValue())));
         }
         return texts;
     }
 
-    /** 0 if it is missing, under its other names too. */
+    /** Returns an integer field. Falls back to the field's aliases, and then to 0. */
     public long whole(String field) {
         JsonNode node = ask(field);
         if (absent(node)) {
@@ -204,26 +214,26 @@ public final class JsonFields {
         return node.longValue();
     }
 
-    /** The names of the fields that are there, null or not. */
+    /** Returns the names of all fields, including those that are null. */
     public Set<String> names() {
         Set<String> names = new TreeSet<>();
         object.fieldNames().forEachRemaining(names::add);
         return names;
     }
 
-    /** False if it is missing. */
+    /** Returns a boolean field, or false if it is missing. */
     public boolean flag(String field) {
         JsonNode node = ask(field);
         require(absent(node) || node.isBoolean(), field, "true or false", node);
         return node.asBoolean();
     }
 
-    /** Null if it is missing. */
+    /** Returns an integer field, or null if it is missing. */
     public @Nullable Long wholeIfGiven(String field) {
         return absent(ask(field)) ? null : whole(field);
     }
 
-    /** Empty if it is missing. */
+    /** Returns an array of integers, or an empty list if it is missing. */
     public List<Long> wholes(String field) {
         JsonNode node = ask(field);
         List<Long> values = new ArrayList<>();
@@ -237,7 +247,7 @@ public final class JsonFields {
         return values;
     }
 
-    /** 0 if it is missing. */
+    /** Like {@link #whole(String)}, but rejects a value outside the inclusive range. */
     public long whole(String field, long min, long max) {
         long value = whole(field);
         if (value < min || value > max) {
@@ -247,7 +257,7 @@ public final class JsonFields {
     }
 
     private static String text(String field, JsonNode node) {
-        require(node.isTextual(), field, "a text", node);
+        require(node.isTextual(), field, "a string", node);
         return node.textValue();
     }
 
@@ -268,19 +278,19 @@ public final class JsonFields {
     private static String kind(JsonNode node) {
         return switch (node.getNodeType()) {
             case ARRAY -> "an array";
-            case BOOLEAN -> "true or false";
+            case BOOLEAN -> "a boolean";
             case NUMBER -> node.isIntegralNumber() ? "a number" : "a fraction";
             case OBJECT -> "an object";
-            case STRING -> "a text";
+            case STRING -> "a string";
             case NULL -> "null";
-            case BINARY, MISSING, POJO -> "something else";
+            case BINARY, MISSING, POJO -> "a value of another type";
         };
     }
 
     private static String where(JsonProcessingException e) {
-        String what = e.getOriginalMessage().startsWith("Duplicate field") ? "a field is there twice, " : "";
+        String what = e.getOriginalMessage().startsWith("Duplicate field") ? "duplicate field at " : "";
         return e.getLocation() == null
-                ? what + "at its end"
+                ? what + "end of input"
                 : what + "line " + e.getLocation().getLineNr() + ", column "
                         + e.getLocation().getColumnNr();
     }

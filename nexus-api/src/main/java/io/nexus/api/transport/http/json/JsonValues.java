@@ -5,7 +5,7 @@ import io.nexus.api.service.AllocationView;
 import io.nexus.api.watch.keyspace.ValueRenderer;
 import io.nexus.statemachine.model.PoolEntry;
 
-/** Values of the key space in the dialect of /api/v1. */
+/** Writes the values of the keyspace in the JSON format of {@code /api/v1}. */
 public final class JsonValues implements ValueRenderer {
     @Override
     public JsonNode allocation(AllocationView holding) {

@@ -8,7 +8,10 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.Timeline;
 import io.nexus.api.service.pool.PoolService;
 
-/** What went on in the last quarter of an hour, for pictures: from this node's memory, independent of any quorum. */
+/**
+ * Serves {@code GET /api/v1/activity}: allocation rates and latencies of the last 15 minutes, for the status page's
+ * charts. The data comes from this node's memory and needs no quorum.
+ */
 public final class ActivityRoutes {
     private static final int POOLS_MAX = 1_000;
 

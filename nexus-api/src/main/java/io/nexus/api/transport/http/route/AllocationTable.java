@@ -9,7 +9,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
-/** Allocations as CSV (RFC 4180) with the columns of {@code nexus export}, so that {@code nexus import} reads it. */
+/**
+ * Writes allocations as CSV (RFC 4180) with the columns of {@code nexus export}, so that {@code nexus import} can read
+ * the result.
+ */
 final class AllocationTable {
     static final String CONTENT_TYPE = "text/csv; charset=utf-8";
     static final String HEAD =
@@ -43,7 +46,10 @@ final class AllocationTable {
                 allocation.attachment().circuit()));
     }
 
-    /** The last line of a table that could not be read to its end: it has no address, so nobody takes it for an entry. */
+    /**
+     * Returns the last line of a listing that failed midway. It has no address, so it cannot be mistaken for an
+     * allocation.
+     */
     static String failure(Problem problem) {
         return line(List.of("error", problem.reason(), problem.message()));
     }

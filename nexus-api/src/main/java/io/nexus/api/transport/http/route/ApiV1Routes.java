@@ -27,8 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The routes that gateways speak. Subscribers in paths may have raw colons; slashes are percent-encoded. */
+/**
+ * Serves the pool, allocation and node routes under {@code /api/v1}, which BNGs call. A subscriber id in a path may
+ * contain raw colons, but slashes must be percent-encoded.
+ */
 public final class ApiV1Routes {
+    /** Maps field names of {@code nexus.v1} to their names in these routes, for error responses. */
     private static final Map<String, String> SPELLING = Map.of(
             "ttl_seconds",
             "ttl",
@@ -224,7 +228,7 @@ public final class ApiV1Routes {
     private void found(Exchange exchange, Found found, boolean all) {
         ObjectNode asOf = exchange.asOf(found.asOf());
         if (found.holdings().isEmpty()) {
-            exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "nothing is allocated there"), asOf);
+            exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "No allocation matches the request."), asOf);
         } else if (all) {
             exchange.json(
                     200, ApiV1Json.allocations(found.holdings(), pools::owner).setAll(asOf));
@@ -266,7 +270,8 @@ public final class ApiV1Routes {
                         exchange.deadlineNanos()),
                 renewed -> {
                     if (renewed.isEmpty()) {
-                        exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "it was released in the meantime"));
+                        exchange.fail(Problem.of(
+                                Reason.NO_SUCH_ALLOCATION, "The allocation was released before it could be renewed."));
                         return;
                     }
                     exchange.token(renewed.size() == 1 ? renewed.get(0).token() : null);

@@ -9,26 +9,31 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
 /**
- * Reads the bodies of requests. Small ones, nearly all, are there before a thread is given to the request. Reading a
- * larger one holds a thread for as long as its sender likes, so only some threads may be held that way: the others
- * go on serving health and lookups. Thread-safe.
+ * Reads request bodies. Nearly all are small, and Jetty buffers those before it dispatches the request. Reading a
+ * larger body blocks a thread for as long as the client takes to send it, so a semaphore limits such reads and leaves
+ * the other threads for health checks and lookups. Thread-safe.
  */
 public final class BodyReader {
     static final int BYTES_MAX = 1 << 20;
-    /** Kept for each connection while it arrives. */
+    /** Jetty buffers a body up to this size for each connection, without occupying a thread. */
     public static final int SMALL_BYTES_MAX = 8 << 10;
 
-    /** Of too much so much is passed over: who is answered while he still sends may not see the answer. */
+    /** An oversized body is drained up to this size, because a client that is still sending may miss the response. */
     private static final int PASSED_OVER_MAX = 4 << 20;
 
     private final Semaphore larger;
 
-    /** @param threadsMax that may wait for larger bodies */
+    /**
+     * @param threadsMax the number of threads that may read large bodies at the same time
+     */
     public BodyReader(int threadsMax) {
         this.larger = new Semaphore(threadsMax);
     }
 
-    /** The body; fails with MESSAGE_TOO_LARGE, OVERLOADED or, if the connection ends, INVALID_FIELD. May block. */
+    /**
+     * Returns the body, and may block. Fails with MESSAGE_TOO_LARGE, OVERLOADED or, if the connection closes,
+     * INVALID_FIELD.
+     */
     byte[] read(HttpServletRequest request) {
         long length = request.getContentLengthLong();
         if (length > PASSED_OVER_MAX) {
@@ -41,7 +46,8 @@ public final class BodyReader {
             throw Problem.retry(
                             Reason.OVERLOADED,
                             Duration.ofSeconds(1),
-                            "too many bodies over %d bytes are being read: come back, or send less at a time",
+                            "This node is reading too many request bodies larger than %d bytes. Retry later, or send a"
+                                    + " smaller request.",
                             SMALL_BYTES_MAX)
                     .exception();
         }
@@ -57,7 +63,7 @@ public final class BodyReader {
             InputStream body = request.getInputStream();
             byte[] bytes = body.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
-                body.skip(request.getContentLengthLong() - bytes.length); // nothing where no length was given
+                body.skip(request.getContentLengthLong() - bytes.length); // skips nothing if the length is unknown
                 throw tooLarge();
             }
             return bytes;
@@ -67,7 +73,7 @@ public final class BodyReader {
     }
 
     private static RuntimeException tooLarge() {
-        return Problem.of(Reason.MESSAGE_TOO_LARGE, "the body has more than %d bytes", BYTES_MAX)
+        return Problem.of(Reason.MESSAGE_TOO_LARGE, "The request body exceeds the limit of %d bytes.", BYTES_MAX)
                 .exception();
     }
 }

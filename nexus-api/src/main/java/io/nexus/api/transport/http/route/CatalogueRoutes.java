@@ -19,12 +19,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pool groups and ISP configurations. The revision is in the body and in the header ETag; If-Match makes a write depend
- * on it, {@code If-None-Match: *} that of an ISP on there being none.
+ * Serves the routes for pool groups and ISP configurations. Responses carry the revision in the body and in the ETag
+ * header. If-Match makes a write conditional on that revision, and {@code If-None-Match: *} writes an ISP only if it
+ * does not exist.
  */
 public final class CatalogueRoutes {
     private static final int ANY = -1;
-    /** What answers have and requests do not set. */
+    /** Read-only response fields, which are ignored in a request. */
     private static final Set<String> GROUP_SHOWN =
             Set.of("id", "revision", "instance", "home", "space", "size", "allocated", "utilization", "as_of");
 
@@ -50,7 +51,7 @@ public final class CatalogueRoutes {
         routes.delete("/api/v1/isps/{id}", this::deleteIsp);
     }
 
-    /* --------------- groups --------------- */
+    /* --------------- pool groups --------------- */
 
     private void listGroups(Exchange exchange) {
         exchange.answer(groups.list(exchange.freshness(), exchange.deadlineNanos()), seen -> {
@@ -82,7 +83,7 @@ public final class CatalogueRoutes {
 
     private void putGroup(Exchange exchange) {
         if (!exchange.requestHeaders("If-None-Match").isEmpty()) {
-            throw Problem.field("If-None-Match", "is not possible here: a group is created by POST")
+            throw Problem.field("If-None-Match", "is not supported here; create a pool group with POST")
                     .exception();
         }
         Integer revision = revision(exchange);
@@ -102,7 +103,9 @@ public final class CatalogueRoutes {
 
     private void deleteGroup(Exchange exchange) {
         if (revision(exchange) != null) {
-            throw Problem.field("If-Match", "is not possible here: a group is deleted whatever its revision")
+            throw Problem.field(
+                            "If-Match",
+                            "is not supported here, because deleting a pool group does not check its revision")
                     .exception();
         }
         exchange.answer(groups.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
@@ -169,7 +172,9 @@ public final class CatalogueRoutes {
         return ProtoJson.of(CatalogueMapper.isp(entry));
     }
 
-    /** The revision that is demanded: 0, that there is none; null: nothing is. */
+    /**
+     * Returns the revision that the request expects: 0 if the entry must not exist, or null for an unconditional write.
+     */
     private static @Nullable Integer revision(Exchange exchange) {
         if (exchange.requiresAbsence()) {
             return 0;
@@ -180,7 +185,7 @@ public final class CatalogueRoutes {
         }
         String tag = Exchange.versionOf(tags.get(0).strip());
         if (tags.size() > 1 || !tag.matches("[0-9]{1,9}")) {
-            throw Problem.field("If-Match", "must be one revision").exception();
+            throw Problem.field("If-Match", "must be a single revision number").exception();
         }
         return Integer.parseInt(tag);
     }

@@ -30,23 +30,26 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One request and its answer. */
+/**
+ * One HTTP request and its response. Routes use it to read validated parameters and the body, and to send a result or
+ * an error.
+ */
 public final class Exchange {
     static final String TOKEN = "X-Nexus-Token";
     static final String STALENESS = "X-Nexus-Staleness-Ms";
     static final String RETRY_AGE = "X-Nexus-Retry-Age-Ms";
     public static final String POSITION = "X-Nexus-Position";
-    /** Attribute of a request that was not served. */
+    /** The request attribute that holds the error reason of a failed request, for metrics. */
     public static final String REASON = "nexus.reason";
 
     static final String JSON_LINES = "application/x-ndjson";
 
     static final String JSON = "application/json";
-    /** What curl says that it takes. */
+    /** The Accept header that curl sends by default. */
     private static final String ANYTHING = "*/*";
 
     private static final Map<String, String> MEDIA_TYPES = Map.of("jsonl", JSON_LINES, "csv", "text/csv");
-    /** Whoever sends a body reads one. */
+    /** A client that sends a body is assumed to read the body of an error too. */
     private static final Set<HandlerType> SENDING = Set.of(HandlerType.POST, HandlerType.PUT, HandlerType.PATCH);
 
     private final Context context;
@@ -55,7 +58,7 @@ public final class Exchange {
     private final Map<String, String> spelling;
 
     /**
-     * @param spelling what fields of {@code nexus.v1} are called in this dialect, where it differs
+     * @param spelling maps field names of {@code nexus.v1} to this route's names, where they differ
      */
     Exchange(Context context, Routes.Terms terms, Map<String, String> spelling) {
         this.context = context;
@@ -81,12 +84,12 @@ public final class Exchange {
         }
     }
 
-    /** A part of the path, decoded. */
+    /** Returns a decoded path parameter. */
     String path(String name) {
         return context.pathParam(name);
     }
 
-    /** Null if it is missing or empty. */
+    /** Returns a query parameter, or null if it is missing or empty. */
     @Nullable
     String query(String name) {
         String value = context.queryParam(name);
@@ -100,27 +103,27 @@ public final class Exchange {
     }
 
     /**
-     * To be called where a parameter narrows what is changed: misspelt or empty, it would be lost, and more be changed than
-     * meant.
+     * Rejects unknown and empty query parameters. Call this where a parameter narrows a change: a misspelt or empty one
+     * would be ignored and widen the change.
      */
     void refuseParametersBut(String... known) {
         for (String name : new TreeSet<>(context.queryParamMap().keySet())) {
             if (!List.of(known).contains(name)) {
                 throw Problem.field(
                                 name,
-                                "is no parameter here%s",
-                                known.length == 0 ? "" : ". Known are " + String.join(", ", known))
+                                "is not a parameter of this route%s",
+                                known.length == 0 ? "" : "; the known parameters are " + String.join(", ", known))
                         .exception();
             }
         }
         refuseEmpty(known);
     }
 
-    /** Whoever gives a parameter means something by it: without a value it would count as missing. */
+    /** Rejects a parameter without a value, which would otherwise count as missing against the caller's intent. */
     private void refuseEmpty(String... names) {
         for (String name : names) {
             if (context.queryParam(name) != null && query(name) == null) {
-                throw Problem.field(name, "is empty: give a value, or leave it out")
+                throw Problem.field(name, "must not be empty; give a value or omit the parameter")
                         .exception();
             }
         }
@@ -134,7 +137,7 @@ public final class Exchange {
         return "true".equals(value);
     }
 
-    /** 0 if it is missing. */
+    /** Returns an integer parameter, or 0 if it is missing. */
     long whole(String name) {
         String value = query(name);
         if (value != null && !value.matches("-?[0-9]{1,18}")) {
@@ -144,9 +147,9 @@ public final class Exchange {
     }
 
     /**
-     * How the answer is to look: as the parameter {@code format} says, else as the header Accept does, else JSON.
+     * Chooses the response format by the {@code format} parameter, or else by the Accept header. The default is JSON.
      *
-     * @param others besides json: of jsonl and csv
+     * @param others the formats that the route supports besides json: jsonl, csv or both
      */
     String format(String... others) {
         String given = query("format");
@@ -164,7 +167,7 @@ public final class Exchange {
         return given;
     }
 
-    /** All headers of a name. */
+    /** Returns all values of a request header. */
     List<String> requestHeaders(String name) {
         return Collections.list(context.req().getHeaders(name));
     }
@@ -174,7 +177,7 @@ public final class Exchange {
         List<String> tags = requestHeaders("If-None-Match");
         if (!tags.isEmpty()
                 && (!tags.equals(List.of("*")) || !requestHeaders("If-Match").isEmpty())) {
-            throw Problem.field("If-None-Match", "only * is possible, without If-Match")
+            throw Problem.field("If-None-Match", "must be * and cannot be combined with If-Match")
                     .exception();
         }
         return !tags.isEmpty();
@@ -185,20 +188,25 @@ public final class Exchange {
         return entityTag.replaceFirst("^W/", "").replace("\"", "");
     }
 
-    /** From the parameters token, max_staleness_ms and owner; the header {@value #TOKEN} is a token too. */
+    /**
+     * Returns the freshness that a read requires, from the parameters {@code token}, {@code max_staleness_ms} and
+     * {@code owner} (a linearizable read). The consistency token may also come in the {@value #TOKEN} header.
+     */
     Requests.Freshness freshness() {
         refuseEmpty("token", "max_staleness_ms", "owner");
         if (query("max_staleness_ms") != null && whole("max_staleness_ms") == 0) {
-            throw Problem.field("max_staleness_ms", "must be 1 or more: every answer takes a moment. Try owner=true")
+            throw Problem.field("max_staleness_ms", "must be at least 1; for a linearizable read, use owner=true")
                     .exception();
         }
         String header = context.header(TOKEN);
         if (header != null && header.isEmpty()) {
-            throw Problem.field("token", "is empty in the header " + TOKEN).exception();
+            throw Problem.field("token", "must not be empty in the " + TOKEN + " header")
+                    .exception();
         }
         String parameter = query("token");
         if (header != null && parameter != null && !header.equals(parameter)) {
-            throw Problem.field("token", "differs from the header " + TOKEN).exception();
+            throw Problem.field("token", "differs from the token in the " + TOKEN + " header")
+                    .exception();
         }
         String token = parameter == null ? header : parameter;
         return new Requests.Freshness(token == null ? "" : token, whole("max_staleness_ms"), flag("owner"));
@@ -225,7 +233,7 @@ public final class Exchange {
         return Idempotency.of(body.text("request_id"), retryAgeMillis());
     }
 
-    /** What {@link LookupShortcut} began to look up; null: nothing. */
+    /** Returns the lookup that {@link LookupShortcut} already started for this request, or null. */
     @Nullable
     CompletableFuture<Found> begun() {
         return context.attribute(LookupShortcut.BEGUN);
@@ -235,7 +243,7 @@ public final class Exchange {
         return JsonFields.parse(bodyBytes());
     }
 
-    /** No body means an object without fields. */
+    /** Like {@link #body}, but treats an empty body as an empty object. */
     JsonFields optionalBody() {
         byte[] bytes = bodyBytes();
         return JsonFields.parse(bytes.length == 0 ? "{}".getBytes(StandardCharsets.UTF_8) : bytes);
@@ -245,15 +253,15 @@ public final class Exchange {
         try {
             return terms.bodies().read(context.req());
         } catch (ProblemException e) {
-            // What is left of the body is not read, so the connection cannot go on.
+            // The rest of the body stays unread, so the connection cannot be reused.
             context.header("Connection", "close");
             throw e;
         }
     }
 
-    /* --------------- answer --------------- */
+    /* --------------- response --------------- */
 
-    /** Renders what the future brings: at once if it is there, else on the executor. */
+    /** Renders the future's result, or its error. If the future is not yet complete, rendering runs on the executor. */
     <T> void answer(CompletableFuture<T> future, Consumer<? super T> render) {
         if (future.isDone()) {
             finish(future, render);
@@ -286,7 +294,7 @@ public final class Exchange {
         context.status(status).contentType(contentType).result(body);
     }
 
-    /** Where a long answer is written as its reader takes it, on the request's own thread. */
+    /** Starts a streamed 200 response. Writes block the request's thread until the client has read enough. */
     OutputStream stream(String contentType) {
         context.status(200).contentType(contentType);
         return context.outputStream();
@@ -312,10 +320,10 @@ public final class Exchange {
     }
 
     /**
-     * Says in the headers how old the answer is at most, and as of which positions.
+     * Sets the headers that state the response's maximum staleness and the replica positions that it reflects.
      *
-     * @param read what the answer was read from
-     * @return the same for the body
+     * @param read the replicas from which the response was read
+     * @return the same information as an {@code as_of} field for the body
      */
     ObjectNode asOf(List<ReadPosition> read) {
         long staleness = ReadPosition.stalenessMillis(read);
@@ -329,7 +337,11 @@ public final class Exchange {
         fail(problem, JsonNodeFactory.instance.objectNode());
     }
 
-    /** @param more what the error's body says besides, where there is one */
+    /**
+     * Fails with the usual status for the reason.
+     *
+     * @param more additional fields for the error body, if one is sent
+     */
     void fail(Problem problem, ObjectNode more) {
         fail(StatusTable.row(problem.reason()).http(), problem, more);
     }
@@ -353,7 +365,7 @@ public final class Exchange {
         return field == null ? null : spelling.getOrDefault(field, field);
     }
 
-    /** Messages begin with the field's name. */
+    /** Translates the field name with which a message begins into this route's name for the field. */
     private String spelled(String message, @Nullable String field) {
         String own = field == null ? null : spelling.get(field);
         return field != null && own != null && message.startsWith(field + ":")
@@ -362,8 +374,8 @@ public final class Exchange {
     }
 
     /**
-     * An error with a body only where the client says that it takes one: the body of a 404 costs some gateways, which say
-     * nothing, their connection.
+     * Sends an error. The body is omitted unless the client sent a body or accepts JSON, because some BNG clients,
+     * which send no Accept header, lose their connection over the body of a 404.
      */
     public static void error(Context context, int status, String reason, String message, @Nullable String field) {
         error(context, status, reason, message, field, JsonNodeFactory.instance.objectNode());

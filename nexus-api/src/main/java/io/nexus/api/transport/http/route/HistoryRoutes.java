@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Why an address is as it is, and who had it: JSON, or with {@code format=csv} a table with a line of names. */
+/**
+ * Serves the routes that explain the state of an address or subscriber, and that list the past holders of an address.
+ * The history is JSON, or CSV with a header line for {@code format=csv}.
+ */
 public final class HistoryRoutes {
     private static final Map<String, String> SPELLING = Map.of("from_ms", "from", "to_ms", "to");
 
@@ -47,7 +50,7 @@ public final class HistoryRoutes {
         String ip = exchange.queryOrEmpty("ip");
         String space = exchange.queryOrEmpty("space");
         if (subscriber.isEmpty() == ip.isEmpty()) {
-            throw Problem.field("subscriber_id", "give either subscriber_id or ip")
+            throw Problem.field("subscriber_id", "exactly one of subscriber_id and ip is required")
                     .exception();
         }
         exchange.answer(
@@ -72,7 +75,7 @@ public final class HistoryRoutes {
         Long from = time(exchange, "from");
         Long to = time(exchange, "to");
         if (at != null && (from != null || to != null)) {
-            throw Problem.field("at", "give either at, or from and to").exception();
+            throw Problem.field("at", "cannot be combined with from or to").exception();
         }
         String space = exchange.queryOrEmpty("space");
         boolean csv = exchange.format("csv").equals("csv");
@@ -99,12 +102,12 @@ public final class HistoryRoutes {
     private static @Nullable Long time(Exchange exchange, String name) {
         String text = exchange.query(name);
         try {
-            // A plus in a query is a blank where the caller did not encode it.
+            // A plus sign that the client did not percent-encode arrives as a space.
             return text == null
                     ? null
                     : OffsetDateTime.parse(text.replace(' ', '+')).toInstant().toEpochMilli();
         } catch (DateTimeParseException e) {
-            throw Problem.field(name, "must be a time like 2026-03-01T10:00:00Z")
+            throw Problem.field(name, "must be a time such as 2026-03-01T10:00:00Z")
                     .exception();
         }
     }

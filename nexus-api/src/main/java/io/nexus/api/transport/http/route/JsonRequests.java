@@ -17,18 +17,23 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** From JSON to what the services take, where both dialects say it alike. */
+/**
+ * Builds service requests from JSON bodies and query parameters, for both the {@code /api/v1} routes and the short
+ * routes.
+ */
 final class JsonRequests {
     private static final String TYPE_PREFIX = "ALLOC_TYPE_";
     private static final long IAID_MAX = 0xffff_ffffL;
-    /** Parameters of a release, also where they are 0. */
+    /** Any of these parameters, even with the value 0, limits a release to a single allocation. */
     private static final List<String> TELLING_ONE = List.of("request_id", "generation", "gateway_id", "duid", "iaid");
 
     private JsonRequests() {}
 
     /**
-     * @param ttlField what the dialect calls the lease time
-     * @param lengthField and the length of a prefix
+     * Builds an allocate or offer request.
+     *
+     * @param ttlField the route's name for the lease time field
+     * @param lengthField the route's name for the prefix length field
      */
     static AllocateRequest allocate(Exchange exchange, JsonFields body, String ttlField, String lengthField) {
         return AllocateRequest.newBuilder()
@@ -48,7 +53,11 @@ final class JsonRequests {
                 .build();
     }
 
-    /** @param ttlField what the dialect calls the lease time */
+    /**
+     * Builds a confirm request.
+     *
+     * @param ttlField the route's name for the lease time field
+     */
     static ConfirmRequest confirm(Exchange exchange, String subscriber, JsonFields body, String ttlField) {
         return ConfirmRequest.newBuilder()
                 .setSubscriberId(subscriber)
@@ -79,7 +88,10 @@ final class JsonRequests {
                 .build();
     }
 
-    /** The end of one holding, as a query says it; null if it says nothing that tells one from others of the subscriber. */
+    /**
+     * Builds the release of a single allocation from query parameters. Returns null if the request is for all of the
+     * subscriber's allocations.
+     */
     static @Nullable ReleaseRequest release(Exchange exchange) {
         if (exchange.flag("all")) {
             exchange.refuseParametersBut("all", "pool_id", "request_id");
@@ -92,7 +104,8 @@ final class JsonRequests {
         if (poolId == null) {
             throw Problem.field(
                             "pool_id",
-                            "is needed with request_id, generation, gateway_id, duid and iaid; to release everything under a request_id, add all=true")
+                            "is required with request_id, generation, gateway_id, duid or iaid; to release all"
+                                    + " allocations under one request_id, add all=true")
                     .exception();
         }
         return ReleaseRequest.newBuilder()
@@ -115,12 +128,12 @@ final class JsonRequests {
     private static int iaid(Exchange exchange) {
         long iaid = exchange.whole("iaid");
         if (iaid < 0 || iaid > IAID_MAX) {
-            throw Problem.field("iaid", "must be 0 to %d", IAID_MAX).exception();
+            throw Problem.field("iaid", "must be between 0 and %d", IAID_MAX).exception();
         }
         return (int) iaid;
     }
 
-    /** What an allocate would be answered, asked in a query. */
+    /** Builds the dry run of an allocate from query parameters. */
     static ExplainRequest foresee(Exchange exchange) {
         return ExplainRequest.newBuilder()
                 .setSubscriberId(exchange.queryOrEmpty("subscriber_id"))
@@ -204,7 +217,10 @@ final class JsonRequests {
         return (int) body.whole("iaid", 0, IAID_MAX);
     }
 
-    /** {@code session}, as under /api/v1, or {@code ALLOC_TYPE_SESSION}, as in the messages. */
+    /**
+     * Accepts the {@code /api/v1} form, such as {@code session}, and the protobuf form, such as
+     * {@code ALLOC_TYPE_SESSION}.
+     */
     private static AllocType type(String text) {
         String upper = text.toUpperCase(Locale.ROOT);
         String name = upper.startsWith(TYPE_PREFIX) ? upper.substring(TYPE_PREFIX.length()) : upper;

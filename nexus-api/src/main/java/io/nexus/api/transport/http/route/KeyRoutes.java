@@ -11,7 +11,7 @@ import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.watch.keyspace.Keyspace;
 import java.util.List;
 
-/** {@code GET /api/v1/keys}: one key, or what lies below a path. */
+/** Serves {@code GET /api/v1/keys}, which reads one key of the keyspace or lists the keys under a prefix. */
 public final class KeyRoutes {
     private final Keyspace keyspace;
 
@@ -27,7 +27,7 @@ public final class KeyRoutes {
         String key = exchange.query("key");
         String prefix = exchange.queryOrEmpty("prefix");
         if (key != null && !prefix.isEmpty()) {
-            throw Problem.field("prefix", "give either key or prefix").exception();
+            throw Problem.field("prefix", "cannot be combined with key").exception();
         }
         if (key != null) {
             exchange.answer(keyspace.get(key), found -> found(exchange, found));
@@ -47,7 +47,7 @@ public final class KeyRoutes {
         return size == null ? 0 : Integer.parseInt(size);
     }
 
-    /** Not found is this node's word alone, so it comes with the age of its copy. */
+    /** A missing key is reported from this node's replica alone, so a 404 also states the replica's staleness. */
     private static void found(Exchange exchange, Keyspace.Found found) {
         JsonNode value = found.json();
         ObjectNode json =

@@ -26,19 +26,20 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /api/v1/allocations/{subscriber}} without any parameter, which is what gateways ask all day: answered before
- * servlet and routes, on whose way a third of the time went, if this node has the answer at hand. Whatever else comes of
- * the lookup goes on to the route with it. Never blocks.
+ * The fast path for {@code GET /api/v1/allocations/{subscriber}} without parameters, the request that BNGs send most.
+ * If the lookup finds an allocation without waiting, this handler responds directly and skips the servlet layer and
+ * routing, which would take a third of the request's time. Otherwise it passes the started lookup on to the route. Runs
+ * on Jetty's selector threads and never blocks.
  */
 public final class LookupShortcut extends Handler.Wrapper {
     public static final String ROUTE = "/api/v1/allocations/{subscriber}";
-    /** Attribute of a request whose lookup was begun here: a future of what is found. */
+    /** The request attribute that holds the future of a lookup started here. */
     static final String BEGUN = "nexus.lookup";
 
     private static final String PARENT = "/api/v1/allocations/";
     private static final Freshness ANY = new Freshness("", 0, false);
 
-    /** Lookups within a millisecond share theirs. */
+    /** Caches the encoded position, which lookups within the same millisecond share. */
     private final LastValueCache<List<ReadPosition>, String> positions = new LastValueCache<>(ReadPosition::position);
 
     private final LookupService lookups;
@@ -74,7 +75,7 @@ public final class LookupShortcut extends Handler.Wrapper {
         return true;
     }
 
-    /** Null if it is another request, or one that says more than whom it is about. */
+    /** Returns the subscriber id of a plain lookup, or null for any other request. */
     private static @Nullable String subscriber(Request request) {
         String path = request.getHttpURI().getPath();
         boolean isPlain = path != null
@@ -82,7 +83,7 @@ public final class LookupShortcut extends Handler.Wrapper {
                 && path.startsWith(PARENT)
                 && path.indexOf('/', PARENT.length()) < 0
                 && path.indexOf('%') < 0
-                && path.equals(Request.getPathInContext(request)) // no dots to resolve, no parameters
+                && path.equals(Request.getPathInContext(request)) // no dot segments or path parameters
                 && request.getMethod().equals("GET")
                 && request.getHttpURI().getQuery() == null
                 && !request.getHeaders().contains(Exchange.TOKEN)

@@ -10,7 +10,7 @@ import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.service.status.ClusterService;
 import java.util.List;
 
-/** Health, readiness, cluster state and metrics: from this node's memory, independent of any quorum. */
+/** Serves health, readiness, cluster status and metrics. The data comes from this node's memory and needs no quorum. */
 public final class OperationsRoutes {
     private final ClusterService cluster;
     private final Meters meters;
@@ -21,7 +21,7 @@ public final class OperationsRoutes {
     }
 
     public void register(Routes routes) {
-        // Gateways that miss three of these call themselves cut off: it says only that lookups are served.
+        // A BNG considers itself partitioned after three failed checks, so /health only says that lookups are served.
         routes.get("/health", this::health);
         routes.get("/ready", this::ready);
         routes.get(

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /}: the page for operators, and below {@code /page/} the files that it is made of. They come from the class
- * path, are read once, and are the same on every node of a version. Nothing else can be named: a name is one word with an
- * ending.
+ * Serves the status page at {@code GET /} and its assets under {@code /page/}. Each file is read from the class path
+ * once and is the same on every node of a version. A file name must be a single word with an extension, so a request
+ * cannot reach any other resource.
  */
 public final class PageRoutes {
     public static final String FOLDER = "/io/nexus/api/http/page/";
@@ -27,13 +27,19 @@ public final class PageRoutes {
             "css", "text/css;charset=utf-8",
             "js", "text/javascript;charset=utf-8",
             "svg", "image/svg+xml");
-    /** Nothing from elsewhere, and nobody may frame the page: what it shows is for operators. */
+    /**
+     * The page may load resources only from this node, and no other site may frame it, because it shows operator data.
+     */
     private static final String POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'";
 
     private final Map<String, PageFile> files = new ConcurrentHashMap<>();
 
-    /** @param tag as in the header ETag; weak, for the same text goes out compressed too */
+    /**
+     * A cached file.
+     *
+     * @param tag the ETag, which is weak because the same content is also sent compressed
+     */
     private record PageFile(String type, String text, String tag) {}
 
     public void register(Routes routes) {
@@ -55,10 +61,10 @@ public final class PageRoutes {
         }
         files.put(name, file);
         exchange.header("ETag", file.tag);
-        exchange.header("Cache-Control", "no-cache"); // kept, and asked about: a node may be newer after a restart
+        exchange.header("Cache-Control", "no-cache"); // revalidate: a restart may bring a new version
         exchange.header("Content-Security-Policy", POLICY);
         exchange.header("X-Content-Type-Options", "nosniff");
-        exchange.header("Referrer-Policy", "no-referrer"); // addresses of this page name subscribers
+        exchange.header("Referrer-Policy", "no-referrer"); // the page's URLs contain subscriber ids
         if (exchange.requestHeaders("If-None-Match").stream().anyMatch(tags -> tags.contains(file.tag))) {
             exchange.empty(304);
         } else {
@@ -78,7 +84,7 @@ public final class PageRoutes {
                     new String(bytes, StandardCharsets.UTF_8),
                     "W/\"" + UUID.nameUUIDFromBytes(bytes) + '"');
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + name + " from the class path", e);
+            throw new UncheckedIOException("Cannot read " + name + " from the class path.", e);
         }
     }
 }

@@ -30,9 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Many allocations, by pool, gateway, circuit or end: a page as JSON, or all of them, one a line, as JSON or CSV; and the
- * release of a whole gateway. A stream is written by the request's thread, as fast as its reader takes it, and
- * ends with a line that has an error if it could not be read to the end.
+ * Serves allocation listings, filtered by pool, BNG, circuit or expiry, and the release of all allocations of a BNG. A
+ * listing is either one JSON page or a stream of all matches as JSON lines or CSV.
+ *
+ * <p>The request's thread writes a stream as fast as the client reads it. If the listing fails midway, the stream ends
+ * with an error line.
  */
 public final class QueryRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(QueryRoutes.class);
@@ -57,7 +59,10 @@ public final class QueryRoutes {
         routes.post("/api/v1/gateways/{gateway}/release", this::release);
     }
 
-    /** {@code allocations/expiring?within=}; without the parameter it asks for a subscriber of that name. */
+    /**
+     * Returns true for {@code allocations/expiring?within=}. Without the parameter, the path names a subscriber called
+     * "expiring".
+     */
     static boolean isExpiring(Exchange exchange) {
         return exchange.path("subscriber").equals("expiring") && exchange.query("within") != null;
     }
@@ -73,7 +78,7 @@ public final class QueryRoutes {
         }
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-            throw Problem.field("within", "must be a time like 90s, 30m, 12h or 7d")
+            throw Problem.field("within", "must be a duration such as 90s, 30m, 12h or 7d")
                     .exception();
         }
         long unit = switch (matcher.group(2)) {
@@ -129,7 +134,7 @@ public final class QueryRoutes {
                 write(out, isTable ? AllocationTable.failure(problem) : failure(problem));
             }
         } catch (IOException e) {
-            LOG.atDebug().setCause(e).log("whoever read a list of allocations went away");
+            LOG.atDebug().setCause(e).log("Client disconnected during an allocation listing");
         }
     }
 

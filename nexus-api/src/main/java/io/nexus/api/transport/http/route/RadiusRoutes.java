@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dialect of FreeRADIUS' module rlm_rest: attributes as objects with a list of values, in both directions. Whom a packet
- * is about, and where addresses come from, may be said in the query, where a server's configuration can expand anything.
+ * Serves the routes that the FreeRADIUS module rlm_rest calls for logins and accounting. Query parameters, which the
+ * FreeRADIUS configuration can expand from any attribute, may override the subscriber and the BNG and select the pools.
  */
 public final class RadiusRoutes {
     private final RadiusAccess access;

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Subscriber configurations, sessions and devices. Answered by the node that is asked, whatever the others do. The
- * version is in the body and in the header ETag; If-Match makes a write depend on it.
+ * Serves the routes for subscriber, session and device records. The receiving node answers on its own, without a
+ * quorum. Responses carry the version in the body and in the ETag header, and If-Match makes a write conditional on
+ * that version.
  */
 public final class RecordRoutes {
     private final RecordService records;
@@ -61,7 +62,7 @@ public final class RecordRoutes {
     private void put(Exchange exchange, RecordKind kind) {
         JsonFields body = exchange.body();
         Map<String, Object> fields = fields(kind, body);
-        if (kind != RecordKind.SESSION) { // gateways write those, each in its own way
+        if (kind != RecordKind.SESSION) { // BNGs write sessions, and may add fields of their own
             body.refuseOthers(RecordJson.SHOWN);
         }
         exchange.answer(
@@ -118,7 +119,7 @@ public final class RecordRoutes {
         };
     }
 
-    /** Strong and weak tags, quoted or not: what was read is what is sent back. */
+    /** Returns the version that a write expects, or an empty string for an unconditional write. */
     private static String ifMatch(Exchange exchange) {
         if (exchange.requiresAbsence()) {
             return RecordService.NONE;
@@ -129,7 +130,7 @@ public final class RecordRoutes {
         }
         String tag = tags.get(0).strip();
         if (tags.size() > 1 || tag.contains(",")) {
-            throw Problem.field("If-Match", "one version is possible").exception();
+            throw Problem.field("If-Match", "must be a single version").exception();
         }
         return Exchange.versionOf(tag);
     }

@@ -10,9 +10,12 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Registers the routes of one dialect. What an action throws becomes the answer. */
+/**
+ * Registers routes with Javalin. Each handler gets an {@link Exchange}, and a {@code ProblemException} that it throws
+ * becomes the error response.
+ */
 public final class Routes {
-    /** Under which the matched route is kept in the context, for metrics. */
+    /** The request attribute that holds the matched route, for metrics. */
     public static final String ROUTE = "nexus.route";
 
     private final RoutesConfig routes;
@@ -20,9 +23,10 @@ public final class Routes {
     private final Map<String, String> spelling;
 
     /**
-     * What holds for every request.
+     * The settings that all requests share.
      *
-     * @param executor renders answers that come later: the threads that complete them must not wait for a slow reader
+     * @param executor renders asynchronous responses, because the threads that complete the futures must not wait for a
+     *     slow client
      */
     public record Terms(Duration timeout, Executor executor, BodyReader bodies) {}
 
@@ -36,12 +40,12 @@ public final class Routes {
         this.spelling = spelling;
     }
 
-    /** The same with other names for some fields. */
+    /** Returns a registrar whose error responses use the given names for fields of {@code nexus.v1}. */
     Routes spelling(Map<String, String> names) {
         return new Routes(routes, terms, names);
     }
 
-    /** Also answers HEAD: with the same status and headers. */
+    /** Registers the handler for GET and for HEAD, which returns the same status and headers. */
     void get(String path, Consumer<Exchange> action) {
         add(HandlerType.GET, path, action);
         add(HandlerType.HEAD, path, action);

@@ -13,7 +13,10 @@ import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.RenewRequest;
 import java.util.concurrent.CompletableFuture;
 
-/** The short routes: the gRPC messages as JSON, under the same names. */
+/**
+ * Serves the routes without the {@code /api/v1} prefix. Their bodies are the gRPC messages as JSON, with the same field
+ * names.
+ */
 public final class ShortRoutes {
     private final AllocationService allocations;
     private final LookupService lookups;
@@ -100,7 +103,7 @@ public final class ShortRoutes {
         String subscriber = exchange.queryOrEmpty("subscriber_id");
         String ip = exchange.queryOrEmpty("ip");
         if (subscriber.isEmpty() == ip.isEmpty()) {
-            throw Problem.field("subscriber_id", "give either subscriber_id or ip")
+            throw Problem.field("subscriber_id", "exactly one of subscriber_id and ip is required")
                     .exception();
         }
         String space = exchange.queryOrEmpty("space");

@@ -9,7 +9,10 @@ import io.nexus.api.mapping.ProtoJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code nexus verify} does, for callers that cannot wait for minutes: begun by POST, asked after by GET. */
+/**
+ * Serves the equivalent of {@code nexus verify}. A verification can take minutes, so POST starts it and GET polls its
+ * state.
+ */
 public final class VerifyRoutes {
     private static final String PATH = "/api/v1/verify";
 

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads what an Accounting-Request is about and when it happened, in the forms of docs/reference/radius-attributes.md. */
+/**
+ * Reads the parent session, scope and event time of an Accounting-Request, in the forms of
+ * docs/reference/radius-attributes.md.
+ */
 final class AccountingAttributes {
     private static final String JUNIPER_SERVICE = "ERX-Service-Session";
     /** FreeRADIUS' dictionaries lack Nokia's attribute, so it arrives under its number unless the operator defines it. */

@@ -48,7 +48,7 @@ public record ClassAttribute(long login, List<Lease> leases) {
         return NONE;
     }
 
-    /** As FreeRADIUS writes octets. */
+    /** Returns the attribute's value in {@code 0x} hex, the form in which FreeRADIUS takes octets. */
     public String value() {
         ByteWriter bytes = new ByteWriter().u64(login).vint31(leases.size());
         leases.forEach(lease -> bytes.vint31(lease.instance).vint(lease.unit));

@@ -13,18 +13,18 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A request that a gateway sent to its RADIUS server, as that server tells it.
+ * An Access-Request or Accounting-Request from a BNG, as the RADIUS server forwards it.
  *
- * @param attributes values by the names of FreeRADIUS' dictionaries, not yet decoded: see {@link #values}
- * @param subscriber whom it is about; empty: as User-Name says
- * @param gateway from which it came; empty: as NAS-Identifier says, or the NAS' address
- * @param receivedSeconds when that server got it, in Unix seconds by its clock; 0: it does not say
+ * @param attributes the undecoded values by their names in the FreeRADIUS dictionaries; see {@link #values}
+ * @param subscriber the subscriber id; if empty, it is taken from User-Name
+ * @param gateway the id of the sending BNG; if empty, it is taken from NAS-Identifier or the NAS address
+ * @param receivedSeconds the Unix time at which the RADIUS server received the packet, by its own clock; 0 if unknown
  */
 public record RadiusPacket(
         Map<String, List<String>> attributes, String subscriber, String gateway, long receivedSeconds) {
     private static final List<String> GATEWAYS = List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
     private static final long GIGAWORD = 1L << 32;
-    /** RADIUS servers give a request up before: what seems to be older comes from one whose clock is wrong. */
+    /** A RADIUS server abandons a request sooner, so a packet that seems older indicates a wrong clock. */
     private static final long UNDER_WAY_SECONDS_MAX = 120;
 
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -35,7 +35,7 @@ public record RadiusPacket(
         gateway = gateway.isEmpty() ? gatewayLabel(attributes) : gateway;
     }
 
-    /** What the packet is about must be said. */
+    /** Returns this packet, or fails with INVALID_FIELD if it names no subscriber. */
     public RadiusPacket requireSubscriber() {
         if (subscriber.isEmpty()) {
             throw Problem.field("User-Name", "is missing").exception();
@@ -43,14 +43,14 @@ public record RadiusPacket(
         return this;
     }
 
-    /** What follows the last {@code @} of the user name, in lower case; empty if there is none. */
+    /** Returns the part of the user name after the last {@code @}, in lower case; empty if there is none. */
     public String realm() {
         String user = text("User-Name");
         int at = user.lastIndexOf('@');
         return at < 0 ? "" : user.substring(at + 1).toLowerCase(Locale.ROOT);
     }
 
-    /** Empty if it is not there. */
+    /** Returns the first value of an attribute, decoded; empty if it is absent. */
     public String text(String name) {
         return AttributeText.decode(first(attributes, name));
     }
@@ -78,22 +78,22 @@ public record RadiusPacket(
                 .orElse("");
     }
 
-    /** 0 if it is not there, or no number. */
+    /** Returns a numeric attribute; 0 if it is absent or not a number. */
     public long whole(String name) {
         String text = text(name);
         return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
     }
 
     /**
-     * When the RADIUS server got it, which may have asked other nodes before: the beginning of that second. Now, where it
-     * does not say so, or cannot be right.
+     * Returns the start of the second in which the RADIUS server received the packet; the server may have tried other
+     * nodes since. Returns {@code nowMillis} if that time is unknown or implausible.
      */
     public long receivedMillis(long nowMillis) {
         long secondsAgo = nowMillis / MILLIS_PER_SECOND - receivedSeconds;
         return secondsAgo < 0 || secondsAgo > UNDER_WAY_SECONDS_MAX ? nowMillis : receivedSeconds * MILLIS_PER_SECOND;
     }
 
-    /** A count of octets, of which RADIUS sends the upper half apart. */
+    /** Returns a 64-bit octet counter, whose upper half RADIUS sends in a separate Gigawords attribute. */
     public long octets(String direction) {
         return whole("Acct-" + direction + "-Gigawords") * GIGAWORD + whole("Acct-" + direction + "-Octets");
     }
@@ -168,7 +168,7 @@ public record RadiusPacket(
         return AccountingAttributes.isWholeBngRestart(this);
     }
 
-    /** What the gateway says that the subscriber uses. */
+    /** Returns the addresses and prefixes that the BNG reports for the subscriber. */
     public List<Prefix> addresses() {
         List<Prefix> all = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {

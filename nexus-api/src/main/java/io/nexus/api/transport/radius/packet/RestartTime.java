@@ -1,10 +1,11 @@
 package io.nexus.api.transport.radius.packet;
 
 /**
- * When a BNG restarted, at the earliest. A BNG repeats Accounting-On until it is answered, and may have new sessions by then.
+ * The earliest time at which a BNG may have restarted. A BNG retransmits Accounting-On until it is answered, and may
+ * have new sessions by then.
  *
- * @param latestMillis the other end of the second that the packet's times give
- * @param isStated the packet says how old it is; otherwise it may be an unchanged repetition
+ * @param latestMillis the end of the one-second interval that the packet's times give
+ * @param isStated true if the packet states its age; otherwise it may be an unchanged retransmission
  */
 public record RestartTime(long millis, long latestMillis, boolean isStated) {
     private static final long MILLIS_PER_SECOND = 1_000;
