@@ -51,30 +51,30 @@ final class ConfigFile {
                 .build();
         try {
             Optional<Node> root = new Compose(settings).composeString(text);
-            root.filter(node -> !isNull(node)).ifPresent(this::sections);
+            root.filter(node -> !isNull(node)).ifPresent(this::readSections);
         } catch (MarkedYamlEngineException e) {
             String problem = e.getProblem() == null ? e.getContext() : e.getProblem();
-            errors.add(at(e.getProblemMark().or(e::getContextMark)) + " not valid YAML: " + problem);
+            errors.add(position(e.getProblemMark().or(e::getContextMark)) + " not valid YAML: " + problem);
         } catch (YamlEngineException e) {
             errors.add(file + ": not valid YAML: " + e.getMessage());
         }
         return values;
     }
 
-    private void sections(Node root) {
+    private void readSections(Node root) {
         Set<String> known = new LinkedHashSet<>();
         Stream.of(ConfigKey.values()).forEach(key -> known.add(key.section()));
         for (NodeTuple tuple : entries(root, "", "the file to hold sections like \"cluster:\"")) {
             String section = scalar(tuple.getKeyNode());
             if (!known.contains(section)) {
-                unknown(tuple.getKeyNode(), "section", section, known);
+                reportUnknown(tuple.getKeyNode(), "section", section, known);
             } else if (!isNull(tuple.getValueNode())) {
-                keys(section, tuple.getValueNode());
+                readKeys(section, tuple.getValueNode());
             }
         }
     }
 
-    private void keys(String section, Node node) {
+    private void readKeys(String section, Node node) {
         Set<String> known = new LinkedHashSet<>();
         Stream.of(ConfigKey.values())
                 .filter(key -> key.section().equals(section))
@@ -85,9 +85,9 @@ final class ConfigFile {
                     .filter(k -> k.path().equals(path))
                     .findFirst();
             if (key.isEmpty()) {
-                unknown(tuple.getKeyNode(), "key", path, known);
+                reportUnknown(tuple.getKeyNode(), "key", path, known);
             } else if (!isNull(tuple.getValueNode())) {
-                value(key.get(), tuple.getValueNode());
+                readValue(key.get(), tuple.getValueNode());
             }
         }
     }
@@ -95,7 +95,7 @@ final class ConfigFile {
     /** Returns the entries of a mapping. An entry with a duplicate or non-scalar key is reported and skipped. */
     private List<NodeTuple> entries(Node node, String path, String expected) {
         if (!(node instanceof MappingNode mapping)) {
-            error(node, path, "expected " + expected + ", got " + what(node));
+            error(node, path, "expected " + expected + ", got " + describe(node));
             return List.of();
         }
         Set<String> seen = new HashSet<>();
@@ -104,7 +104,7 @@ final class ConfigFile {
             String name = tuple.getKeyNode() instanceof ScalarNode ? scalar(tuple.getKeyNode()) : null;
             String full = path.isEmpty() || name == null ? String.valueOf(name) : path + "." + name;
             if (name == null) {
-                error(tuple.getKeyNode(), path, "expected a name as key, got " + what(tuple.getKeyNode()));
+                error(tuple.getKeyNode(), path, "expected a name as key, got " + describe(tuple.getKeyNode()));
             } else if (!seen.add(name)) {
                 error(tuple.getKeyNode(), full, "duplicate key; remove one of the two");
             } else {
@@ -114,57 +114,59 @@ final class ConfigFile {
         return entries;
     }
 
-    private void value(ConfigKey key, Node node) {
-        Object value = key.kind().list() ? list(key, node) : single(key, node);
+    private void readValue(ConfigKey key, Node node) {
+        Object value = key.kind().list() ? readList(key, node) : readScalar(key, node);
         if (value != null) {
             values.put(key, value);
         }
     }
 
-    private @Nullable Object list(ConfigKey key, Node node) {
+    private @Nullable Object readList(ConfigKey key, Node node) {
         if (!(node instanceof SequenceNode sequence)) {
-            error(node, key.path(), "expected a list, got " + what(node));
+            error(node, key.path(), "expected a list, got " + describe(node));
             return null;
         }
         List<Object> elements = new ArrayList<>();
-        boolean good = true;
+        boolean allValid = true;
         for (Node element : sequence.getValue()) {
-            Object value = single(key, element);
-            good &= value != null;
+            Object value = readScalar(key, element);
+            allValid &= value != null;
             if (value != null) {
                 elements.add(value);
             }
         }
-        return good ? List.copyOf(elements) : null;
+        return allValid ? List.copyOf(elements) : null;
     }
 
-    private @Nullable Object single(ConfigKey key, Node node) {
+    private @Nullable Object readScalar(ConfigKey key, Node node) {
         if (!(node instanceof ScalarNode scalar)) {
-            error(node, key.path(), "expected a " + key.kind().description() + ", got " + what(node));
+            error(node, key.path(), "expected a " + key.kind().description() + ", got " + describe(node));
             return null;
         }
         if (key.kind().number() && !scalar.getTag().equals(Tag.INT)) {
-            error(node, key.path(), "expected a " + key.kind().description() + ", got " + what(node));
+            error(node, key.path(), "expected a " + key.kind().description() + ", got " + describe(node));
             return null;
         }
-        Parsed<Object> reading = key.kind().read().apply(scalar.getValue());
-        if (reading.problem() != null) {
-            error(node, key.path(), reading.problem());
+        Parsed<Object> parsed = key.kind().read().apply(scalar.getValue());
+        if (parsed.problem() != null) {
+            error(node, key.path(), parsed.problem());
         }
-        return reading.value();
+        return parsed.value();
     }
 
-    private void unknown(Node node, String what, String path, Set<String> known) {
-        String near = Nearest.of(path.substring(path.indexOf('.') + 1), known);
-        String hint = near == null ? "; expected one of " + String.join(", ", known) : "; did you mean " + near + "?";
-        error(node, path, "unknown " + what + hint);
+    private void reportUnknown(Node node, String kind, String path, Set<String> known) {
+        String suggestion = SpellingSuggester.suggest(path.substring(path.indexOf('.') + 1), known);
+        String hint = suggestion == null
+                ? "; expected one of " + String.join(", ", known)
+                : "; did you mean " + suggestion + "?";
+        error(node, path, "unknown " + kind + hint);
     }
 
     private void error(Node node, String path, String message) {
-        errors.add(at(node.getStartMark()) + (path.isEmpty() ? " " : " " + path + ": ") + message);
+        errors.add(position(node.getStartMark()) + (path.isEmpty() ? " " : " " + path + ": ") + message);
     }
 
-    private String at(Optional<Mark> mark) {
+    private String position(Optional<Mark> mark) {
         return mark.map(m -> file + ":" + (m.getLine() + 1) + ":" + (m.getColumn() + 1))
                 .orElse(file);
     }
@@ -177,7 +179,7 @@ final class ConfigFile {
         return node.getTag().equals(Tag.NULL);
     }
 
-    private static String what(Node node) {
+    private static String describe(Node node) {
         if (node instanceof ScalarNode scalar) {
             String value = ValueKind.quoted(scalar.getValue());
             return scalar.isPlain() ? value : "the string " + value;

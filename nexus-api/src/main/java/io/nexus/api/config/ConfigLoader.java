@@ -57,15 +57,15 @@ public final class ConfigLoader {
      */
     public static Loaded load(@Nullable Path file, Map<String, String> environment, String machineName) {
         ConfigLoader loader = new ConfigLoader();
-        loader.defaults();
+        loader.applyDefaults();
         String named = environment.getOrDefault(CONFIG_ENV, "");
         Path source = file != null || named.isEmpty() ? file : Path.of(named);
         if (source != null) {
-            loader.file(source);
+            loader.applyFile(source);
         }
-        loader.environment(environment);
-        loader.together();
-        loader.peers(machineName);
+        loader.applyEnvironment(environment);
+        loader.checkCombinations();
+        loader.checkPeerAddresses(machineName);
         return new Loaded(
                 loader.errors.isEmpty() ? loader.config() : null,
                 List.copyOf(loader.errors),
@@ -73,17 +73,17 @@ public final class ConfigLoader {
                 List.copyOf(loader.settings.values()));
     }
 
-    private void defaults() {
+    private void applyDefaults() {
         for (ConfigKey key : ConfigKey.values()) {
-            Parsed<Object> reading = key.kind().parse(key.defaultText());
-            if (reading.value() == null) {
-                throw new IllegalStateException("Invalid default for " + key.path() + ": " + reading.problem());
+            Parsed<Object> parsed = key.kind().parse(key.defaultText());
+            if (parsed.value() == null) {
+                throw new IllegalStateException("Invalid default for " + key.path() + ": " + parsed.problem());
             }
-            set(key, reading.value(), "default");
+            set(key, parsed.value(), "default");
         }
     }
 
-    private void file(Path file) {
+    private void applyFile(Path file) {
         try {
             new ConfigFile(file.toString(), Files.readString(file), errors)
                     .read()
@@ -93,49 +93,49 @@ public final class ConfigLoader {
         }
     }
 
-    private void environment(Map<String, String> environment) {
+    private void applyEnvironment(Map<String, String> environment) {
         for (ConfigKey key : ConfigKey.values()) {
             String text = environment.get(key.env());
             if (text == null || text.isBlank()) {
                 continue;
             }
-            Parsed<Object> reading = key.kind().parse(text);
-            if (reading.value() == null) {
-                errors.add(key.env() + " (" + key.path() + "): " + reading.problem());
+            Parsed<Object> parsed = key.kind().parse(text);
+            if (parsed.value() == null) {
+                errors.add(key.env() + " (" + key.path() + "): " + parsed.problem());
             } else {
-                set(key, reading.value(), key.env());
+                set(key, parsed.value(), key.env());
             }
         }
     }
 
     private void set(ConfigKey key, Object value, String source) {
         values.put(key, value);
-        settings.put(key, new Setting(key.path(), ValueKind.written(value), source));
+        settings.put(key, new Setting(key.path(), ValueKind.format(value), source));
     }
 
     /** Checks the constraints that involve two keys. */
-    private void together() {
+    private void checkCombinations() {
         Duration timeout = get(ConfigKey.REQUEST_TIMEOUT);
         Duration timeoutMax = get(ConfigKey.REQUEST_TIMEOUT_MAX);
         if (timeout.compareTo(timeoutMax) > 0) {
-            errors.add(ConfigKey.REQUEST_TIMEOUT.path() + ": " + ValueKind.written(timeout) + " is longer than "
-                    + ConfigKey.REQUEST_TIMEOUT_MAX.path() + ", " + ValueKind.written(timeoutMax));
+            errors.add(ConfigKey.REQUEST_TIMEOUT.path() + ": " + ValueKind.format(timeout) + " is longer than "
+                    + ConfigKey.REQUEST_TIMEOUT_MAX.path() + ", " + ValueKind.format(timeoutMax));
         }
         Stream<ConfigKey> addresses =
                 Stream.of(ConfigKey.GRPC_ADDR, ConfigKey.HTTP_ADDR, ConfigKey.PEER_ADDR, ConfigKey.RAFT_ADDR);
-        List<ConfigKey> before = new ArrayList<>();
+        List<ConfigKey> earlierKeys = new ArrayList<>();
         addresses.forEach(key -> {
-            for (ConfigKey other : before) {
-                if (clash(get(key), get(other))) {
+            for (ConfigKey other : earlierKeys) {
+                if (overlap(get(key), get(other))) {
                     errors.add(key.path() + ": " + get(key) + " is already used by " + other.path());
                 }
             }
-            before.add(key);
+            earlierKeys.add(key);
         });
     }
 
     /** Checks the addresses that other nodes will dial. Their rules are stricter than those for listen addresses. */
-    private void peers(String machineName) {
+    private void checkPeerAddresses(String machineName) {
         NodeConfig config = config();
         try {
             PeerAddresses.normalize(config.advertised(config.cluster().peerAddr(), machineName));
@@ -150,7 +150,7 @@ public final class ConfigLoader {
         }
     }
 
-    private static boolean clash(HostPort a, HostPort b) {
+    private static boolean overlap(HostPort a, HostPort b) {
         return a.port() != 0
                 && a.port() == b.port()
                 && (a.isWildcard() || b.isWildcard() || a.host().equals(b.host()));
@@ -212,11 +212,11 @@ public final class ConfigLoader {
                 .toList();
         List<String> warnings = new ArrayList<>();
         environment.keySet().stream().sorted().forEach(name -> {
-            String rest = name.startsWith(ENV_PREFIX) ? name.substring(ENV_PREFIX.length()) : "";
-            if (!rest.isEmpty() && !name.equals(CONFIG_ENV) && !known.contains(rest)) {
-                String near = Nearest.of(rest, known);
-                if (near != null) {
-                    warnings.add(name + " is not a Nexus setting. Did you mean " + ENV_PREFIX + near + "?");
+            String suffix = name.startsWith(ENV_PREFIX) ? name.substring(ENV_PREFIX.length()) : "";
+            if (!suffix.isEmpty() && !name.equals(CONFIG_ENV) && !known.contains(suffix)) {
+                String suggestion = SpellingSuggester.suggest(suffix, known);
+                if (suggestion != null) {
+                    warnings.add(name + " is not a Nexus setting. Did you mean " + ENV_PREFIX + suggestion + "?");
                 }
             }
         });

@@ -22,14 +22,14 @@ public record HostPort(String host, int port) {
         }
         int port = Integer.parseInt(text.substring(colon + 1));
         String host = text.substring(0, colon);
-        boolean good;
+        boolean isValidHost;
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
-            good = isIpv6(host);
+            isValidHost = isIpv6(host);
         } else {
-            good = host.isEmpty() || isName(host);
+            isValidHost = host.isEmpty() || isName(host);
         }
-        return good && port >= portMin && port <= PORT_MAX ? new HostPort(host, port) : null;
+        return isValidHost && port >= portMin && port <= PORT_MAX ? new HostPort(host, port) : null;
     }
 
     /** Returns true for a host name or an IP address without brackets. */

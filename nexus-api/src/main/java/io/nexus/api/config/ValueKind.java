@@ -27,8 +27,9 @@ public record ValueKind(String description, boolean list, boolean number, Functi
     private static final int PEER_PORT = 9002;
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,12})([A-Za-z]+)");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:-]{0,127}");
-    private static final Map<String, Long> MILLIS = Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
-    private static final Map<String, Long> BYTES =
+    private static final Map<String, Long> MILLIS_BY_UNIT =
+            Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
+    private static final Map<String, Long> BYTES_BY_UNIT =
             new TreeMap<>(Map.of("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30));
 
     /** Parses an environment variable or a default. A list kind returns a {@code List} of values. */
@@ -39,11 +40,11 @@ public record ValueKind(String description, boolean list, boolean number, Functi
         List<Object> values = new ArrayList<>();
         for (String part : text.split(",", -1)) {
             if (!part.isBlank()) {
-                Parsed<Object> reading = read.apply(part.strip());
-                if (!reading.isOk()) {
-                    return reading;
+                Parsed<Object> parsed = read.apply(part.strip());
+                if (!parsed.isOk()) {
+                    return parsed;
                 }
-                values.add(reading.get());
+                values.add(parsed.get());
             }
         }
         return Parsed.ok(List.copyOf(values));
@@ -111,10 +112,10 @@ public record ValueKind(String description, boolean list, boolean number, Functi
     }
 
     static ValueKind duration(String min, String max) {
-        long minMillis = amount(min, MILLIS);
-        long maxMillis = amount(max, MILLIS);
+        long minMillis = parseAmount(min, MILLIS_BY_UNIT);
+        long maxMillis = parseAmount(max, MILLIS_BY_UNIT);
         return new ValueKind("duration from " + min + " to " + max, false, false, text -> {
-            long millis = amount(text, MILLIS);
+            long millis = parseAmount(text, MILLIS_BY_UNIT);
             if (millis < 0) {
                 return expected("a duration like 5s (units ms, s, m, h)", text);
             }
@@ -125,10 +126,10 @@ public record ValueKind(String description, boolean list, boolean number, Functi
     }
 
     static ValueKind bytes(String min, String max) {
-        long minBytes = amount(min, BYTES);
-        long maxBytes = amount(max, BYTES);
+        long minBytes = parseAmount(min, BYTES_BY_UNIT);
+        long maxBytes = parseAmount(max, BYTES_BY_UNIT);
         return new ValueKind("size from " + min + " to " + max, false, false, text -> {
-            long size = amount(text, BYTES);
+            long size = parseAmount(text, BYTES_BY_UNIT);
             if (size < 0) {
                 return expected("a size like 64MiB (units B, KiB, MiB, GiB)", text);
             }
@@ -161,7 +162,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
     }
 
     /** Parses a number with a unit into the base unit. Returns -1 if the text is malformed. */
-    private static long amount(String text, Map<String, Long> units) {
+    private static long parseAmount(String text, Map<String, Long> units) {
         Matcher matcher = AMOUNT.matcher(text);
         Long unit = matcher.matches() ? units.get(matcher.group(2)) : null;
         if (unit == null) {
@@ -172,20 +173,20 @@ public record ValueKind(String description, boolean list, boolean number, Functi
     }
 
     /** Formats a value in configuration syntax, using the largest unit that divides it. */
-    static String written(Object value) {
+    static String format(Object value) {
         if (value instanceof List<?> values) {
-            return String.join(",", values.stream().map(ValueKind::written).toList());
+            return String.join(",", values.stream().map(ValueKind::format).toList());
         }
-        if (value instanceof Optional<?> perhaps) {
-            return perhaps.isPresent() ? written(perhaps.get()) : AUTO;
+        if (value instanceof Optional<?> optional) {
+            return optional.isPresent() ? format(optional.get()) : AUTO;
         }
         if (value instanceof Duration duration) {
-            return written(duration.toMillis(), MILLIS);
+            return format(duration.toMillis(), MILLIS_BY_UNIT);
         }
-        return value instanceof Long size ? written(size, BYTES) : value.toString();
+        return value instanceof Long size ? format(size, BYTES_BY_UNIT) : value.toString();
     }
 
-    private static String written(long amount, Map<String, Long> units) {
+    private static String format(long amount, Map<String, Long> units) {
         return units.entrySet().stream()
                 .filter(unit -> amount % unit.getValue() == 0)
                 .max(Map.Entry.comparingByValue())
@@ -193,8 +194,8 @@ public record ValueKind(String description, boolean list, boolean number, Functi
                 .orElseThrow();
     }
 
-    private static Parsed<Object> expected(String what, String text) {
-        return Parsed.bad("expected %s, got %s", what, quoted(text));
+    private static Parsed<Object> expected(String expectation, String text) {
+        return Parsed.bad("expected %s, got %s", expectation, quoted(text));
     }
 
     /**
@@ -202,7 +203,7 @@ public record ValueKind(String description, boolean list, boolean number, Functi
      * line.
      */
     static String quoted(String text) {
-        String shown = text.length() > 64 ? text.substring(0, 64) + "..." : text;
-        return String.format(Locale.ROOT, "\"%s\"", shown.replaceAll("\\p{Cntrl}", "?"));
+        String truncated = text.length() > 64 ? text.substring(0, 64) + "..." : text;
+        return String.format(Locale.ROOT, "\"%s\"", truncated.replaceAll("\\p{Cntrl}", "?"));
     }
 }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 public final class Problems {
     private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
     /** The retry delay if the problem gives none. It is a little longer than a leader election. */
-    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+    private static final Duration DEFAULT_RETRY_DELAY = Duration.ofSeconds(1);
 
     private Problems() {}
 
@@ -26,17 +26,17 @@ public final class Problems {
             cause = cause.getCause();
         }
         if (cause instanceof ProblemException known) {
-            return withRetry(known.problem());
+            return withRetryDelay(known.problem());
         }
         LOG.atError().setCause(cause).log("Request failed with an internal error");
         return Problem.of(Reason.INVARIANT_BROKEN, "An internal error occurred. See this node's log for details.");
     }
 
     /** Ensures that every retryable problem has a retry delay. */
-    private static Problem withRetry(Problem problem) {
+    private static Problem withRetryDelay(Problem problem) {
         boolean retryable = StatusTable.row(problem.reason()).retryable();
         return retryable && problem.retryAfter() == null
-                ? new Problem(problem.reason(), problem.message(), problem.field(), RETRY_AFTER)
+                ? new Problem(problem.reason(), problem.message(), problem.field(), DEFAULT_RETRY_DELAY)
                 : problem;
     }
 }

@@ -22,110 +22,116 @@ public final class StatusTable {
     public static Row row(Reason reason) {
         return switch (reason) {
             case INVALID_FIELD ->
-                rejects(reason, Status.Code.INVALID_ARGUMENT, 400, "correct the field named in the error");
-            case MESSAGE_TOO_LARGE -> rejects(reason, Status.Code.RESOURCE_EXHAUSTED, 413, "send a smaller request");
-            case NO_SUCH_POOL -> rejects(reason, Status.Code.NOT_FOUND, 404, "check the pool id, or create the pool");
+                nonRetryable(reason, Status.Code.INVALID_ARGUMENT, 400, "correct the field named in the error");
+            case MESSAGE_TOO_LARGE ->
+                nonRetryable(reason, Status.Code.RESOURCE_EXHAUSTED, 413, "send a smaller request");
+            case NO_SUCH_POOL ->
+                nonRetryable(reason, Status.Code.NOT_FOUND, 404, "check the pool id, or create the pool");
             case NO_SUCH_ALLOCATION ->
-                rejects(reason, Status.Code.NOT_FOUND, 404, "treat the allocation as released, or allocate again");
+                nonRetryable(reason, Status.Code.NOT_FOUND, 404, "treat the allocation as released, or allocate again");
             case POOL_EXHAUSTED ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.RESOURCE_EXHAUSTED,
                         409,
                         "use another pool, or release addresses; other nodes give the same result");
-            case ADDRESS_TAKEN -> rejects(reason, Status.Code.ALREADY_EXISTS, 409, "request another address");
+            case ADDRESS_TAKEN -> nonRetryable(reason, Status.Code.ALREADY_EXISTS, 409, "request another address");
             case NOT_ALLOCATABLE ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "request an address that is not a network, broadcast, default gateway or excluded address");
             case POOL_EXISTS ->
-                rejects(reason, Status.Code.ALREADY_EXISTS, 409, "compare with the existing pool, or use another id");
-            case POOL_OVERLAPS -> rejects(reason, Status.Code.ALREADY_EXISTS, 409, "use another CIDR or address space");
+                nonRetryable(
+                        reason, Status.Code.ALREADY_EXISTS, 409, "compare with the existing pool, or use another id");
+            case POOL_OVERLAPS ->
+                nonRetryable(reason, Status.Code.ALREADY_EXISTS, 409, "use another CIDR or address space");
             case POOL_IN_USE ->
-                rejects(reason, Status.Code.FAILED_PRECONDITION, 409, "release the pool's allocations first");
+                nonRetryable(reason, Status.Code.FAILED_PRECONDITION, 409, "release the pool's allocations first");
             case POOL_SEALED ->
-                rejects(reason, Status.Code.FAILED_PRECONDITION, 409, "use another pool; this one is being deleted");
+                nonRetryable(
+                        reason, Status.Code.FAILED_PRECONDITION, 409, "use another pool; this one is being deleted");
             case REQUEST_ID_REUSED ->
-                rejects(reason, Status.Code.ALREADY_EXISTS, 409, "use a new request_id for a new request");
+                nonRetryable(reason, Status.Code.ALREADY_EXISTS, 409, "use a new request_id for a new request");
             case GENERATION_CHANGED ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "do nothing; that allocation has ended and the subscriber has a newer one");
             case NO_SUCH_RECORD ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.NOT_FOUND,
                         404,
                         "create the record, or read from a node that has replicated it");
             case VERSION_MISMATCH ->
-                rejects(reason, Status.Code.ABORTED, 412, "read the record again before updating it");
+                nonRetryable(reason, Status.Code.ABORTED, 412, "read the record again before updating it");
             case SUBSCRIBER_LIMIT ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "release one of the subscriber's allocations in this pool");
             case ADDRESS_HELD ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "request another address; this one is on hold for its previous holder");
             case ADDRESS_QUARANTINED ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "request another address; this one was released recently");
             case ADDRESS_DECLINED ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "request another address; this one was reported in use elsewhere");
             case ADDRESS_RESERVED ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "request another address; this one is reserved for another subscriber");
             case POOL_DRAINING ->
-                rejects(reason, Status.Code.FAILED_PRECONDITION, 409, "use another pool; this one is draining");
+                nonRetryable(reason, Status.Code.FAILED_PRECONDITION, 409, "use another pool; this one is draining");
             case POOL_CHANGED ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.ABORTED,
                         409,
                         "read the pool again, and repeat the change if it still applies");
             case MEMBERSHIP_REFUSED ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "follow the message: use a new join token, another name or another node");
             case UPGRADE_REQUIRED ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.FAILED_PRECONDITION,
                         409,
                         "upgrade every node, then run `nexus upgrade finalize`");
             case REALM_TAKEN ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.ALREADY_EXISTS,
                         409,
                         "use another realm, or remove it from the ISP that has it");
             case NO_LEADER ->
-                fails(reason, 503, "retry after the given delay; the segment is electing a leader or has no quorum");
-            case OVERLOADED -> fails(reason, 503, "retry after the given delay, with backoff");
-            case NODE_STARTING -> fails(reason, 503, "retry after the given delay, or use another node");
+                unavailable(
+                        reason, 503, "retry after the given delay; the segment is electing a leader or has no quorum");
+            case OVERLOADED -> unavailable(reason, 503, "retry after the given delay, with backoff");
+            case NODE_STARTING -> unavailable(reason, 503, "retry after the given delay, or use another node");
             case OWNER_UNREACHABLE ->
-                fails(reason, 503, "retry, or use another node; this one cannot reach the segment leader");
-            case STALE_READ -> fails(reason, 503, "retry, use another node, or accept older data");
+                unavailable(reason, 503, "retry, or use another node; this one cannot reach the segment leader");
+            case STALE_READ -> unavailable(reason, 503, "retry, use another node, or accept older data");
             case OUTCOME_UNKNOWN ->
                 new Row(
                         reason,
@@ -135,26 +141,27 @@ public final class StatusTable {
                         "retry with the same request_id, or look up the result");
             // Clients that do not know this reason must not conclude from the status that nothing was changed.
             case RETRY_EXPIRED ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.UNKNOWN,
                         410,
                         "read the current state, then send a new request if one is needed");
             case WRITE_LOST ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.DATA_LOSS,
                         500,
                         "read again without the consistency token; its write may have been lost with the segment's"
                                 + " quorum");
             case NODE_STOPPING ->
-                fails(reason, 503, "use another node; resume a watch there with its last resume token");
+                unavailable(reason, 503, "use another node; resume a watch there with its last resume token");
             case SEGMENT_RECOVERING ->
-                fails(reason, 503, "retry after the given delay; a segment recovery or pool restore is in progress");
+                unavailable(
+                        reason, 503, "retry after the given delay; a segment recovery or pool restore is in progress");
             case UNIMPLEMENTED ->
-                rejects(reason, Status.Code.UNIMPLEMENTED, 501, "use the alternative named in the message");
+                nonRetryable(reason, Status.Code.UNIMPLEMENTED, 501, "use the alternative named in the message");
             case INVARIANT_BROKEN ->
-                rejects(
+                nonRetryable(
                         reason,
                         Status.Code.INTERNAL,
                         500,
@@ -162,11 +169,11 @@ public final class StatusTable {
         };
     }
 
-    private static Row rejects(Reason reason, Status.Code grpc, int http, String advice) {
+    private static Row nonRetryable(Reason reason, Status.Code grpc, int http, String advice) {
         return new Row(reason, grpc, http, false, advice);
     }
 
-    private static Row fails(Reason reason, int http, String advice) {
+    private static Row unavailable(Reason reason, int http, String advice) {
         return new Row(reason, Status.Code.UNAVAILABLE, http, true, advice);
     }
 }

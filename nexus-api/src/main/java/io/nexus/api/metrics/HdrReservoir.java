@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  * are wait-free, and snapshots take a lock.
  */
 final class HdrReservoir implements Reservoir {
-    private static final int DIGITS = 2;
+    private static final int SIGNIFICANT_DIGITS = 2;
     private static final long UNIT_NANOS = 1_000;
     private static final long WINDOW_NANOS = 60_000_000_000L;
 
     private final LongSupplier nanoClock;
     private final LongAdder sum = new LongAdder();
     private volatile @Nullable Recorder recorder;
-    private @Nullable Histogram spare;
+    private @Nullable Histogram recycled;
     private @Nullable Histogram current;
     private @Nullable Histogram previous;
-    private long currentSince;
+    private long windowStartNanos;
 
     HdrReservoir(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
@@ -55,27 +55,27 @@ final class HdrReservoir implements Reservoir {
     public synchronized Snapshot getSnapshot() {
         Recorder source = recorder;
         if (source == null) {
-            return new HdrSnapshot(new Histogram(DIGITS));
+            return new HdrSnapshot(new Histogram(SIGNIFICANT_DIGITS));
         }
-        Histogram flip = source.getIntervalHistogram(spare);
-        spare = flip;
-        Histogram now = current;
-        if (now == null) {
-            now = new Histogram(DIGITS);
-            current = now;
-            currentSince = nanoClock.getAsLong();
+        Histogram interval = source.getIntervalHistogram(recycled);
+        recycled = interval;
+        Histogram window = current;
+        if (window == null) {
+            window = new Histogram(SIGNIFICANT_DIGITS);
+            current = window;
+            windowStartNanos = nanoClock.getAsLong();
         }
-        now.add(flip);
-        Histogram shown = now.copy();
-        Histogram before = previous;
-        if (before != null) {
-            shown.add(before);
+        window.add(interval);
+        Histogram merged = window.copy();
+        Histogram previousWindow = previous;
+        if (previousWindow != null) {
+            merged.add(previousWindow);
         }
-        if (nanoClock.getAsLong() - currentSince >= WINDOW_NANOS) {
-            previous = now;
+        if (nanoClock.getAsLong() - windowStartNanos >= WINDOW_NANOS) {
+            previous = window;
             current = null;
         }
-        return new HdrSnapshot(shown);
+        return new HdrSnapshot(merged);
     }
 
     private Recorder recorder() {
@@ -86,7 +86,7 @@ final class HdrReservoir implements Reservoir {
     private synchronized Recorder createRecorder() {
         Recorder existing = recorder;
         if (existing == null) {
-            existing = new Recorder(DIGITS);
+            existing = new Recorder(SIGNIFICANT_DIGITS);
             recorder = existing;
         }
         return existing;
@@ -111,9 +111,9 @@ final class HdrReservoir implements Reservoir {
         public long[] getValues() {
             long[] values = new long[(int) Math.min(Integer.MAX_VALUE, histogram.getTotalCount())];
             int i = 0;
-            for (var step : histogram.recordedValues()) {
-                for (long n = step.getCountAddedInThisIterationStep(); n > 0 && i < values.length; n--) {
-                    values[i++] = step.getValueIteratedTo() * UNIT_NANOS;
+            for (var bucket : histogram.recordedValues()) {
+                for (long n = bucket.getCountAddedInThisIterationStep(); n > 0 && i < values.length; n--) {
+                    values[i++] = bucket.getValueIteratedTo() * UNIT_NANOS;
                 }
             }
             return values;

@@ -26,18 +26,18 @@ public final class Meters {
     static final int TIMERS_MAX = 100;
     static final String OTHER = "_other";
     /** Labels with unbounded cardinality. All other labels have only a few values. */
-    private static final Set<String> OPEN_LABELS = Set.of("pool", "peer", "owner");
+    private static final Set<String> UNBOUNDED_LABELS = Set.of("pool", "peer", "owner");
 
     private final MetricRegistry registry = new MetricRegistry();
     private final @Nullable MetricNames names;
-    private final Map<String, AtomicInteger> series = new ConcurrentHashMap<>();
+    private final Map<String, AtomicInteger> seriesCounts = new ConcurrentHashMap<>();
     private final Map<String, Family> families = new ConcurrentHashMap<>();
     /** Caches counters and timers by name and labels, because encoding the name costs more than the update. */
-    private final Map<Wanted, Metric> asked = new ConcurrentHashMap<>();
+    private final Map<SeriesKey, Metric> cache = new ConcurrentHashMap<>();
 
-    private record Wanted(String name, List<String> labels) {}
+    private record SeriesKey(String name, List<String> labels) {}
 
-    private final AnswerTimes allocateTimes = new AnswerTimes(System::nanoTime);
+    private final LatencyTimeline allocateLatency = new LatencyTimeline(System::nanoTime);
 
     /** Creates a registry that accepts any name, for component tests. */
     public Meters() {
@@ -58,10 +58,10 @@ public final class Meters {
      * @param labels alternating keys and values
      */
     public Counter counter(String name, String... labels) {
-        Wanted wanted = new Wanted(name, List.of(labels));
-        return asked.get(wanted) instanceof Counter counter
+        SeriesKey key = new SeriesKey(name, List.of(labels));
+        return cache.get(key) instanceof Counter counter
                 ? counter
-                : kept(wanted, registry.counter(bounded(name, SERIES_MAX, labels)), labels);
+                : cached(key, registry.counter(seriesName(name, SERIES_MAX, labels)), labels);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class Meters {
      *
      * @param reason the error reason; null, for a success or an unknown reason, counts nothing
      */
-    public void refused(@Nullable String reason) {
+    public void countRejection(@Nullable String reason) {
         if (reason != null) {
             counter(MetricNames.REJECTIONS, "reason", reason).inc();
         }
@@ -77,29 +77,29 @@ public final class Meters {
 
     /** Returns the timer with these labels, and creates it on first use. It is exported in seconds. */
     public Timer timer(String name, String... labels) {
-        Wanted wanted = new Wanted(name, List.of(labels));
-        return asked.get(wanted) instanceof Timer timer
+        SeriesKey key = new SeriesKey(name, List.of(labels));
+        return cache.get(key) instanceof Timer timer
                 ? timer
-                : kept(wanted, registry.timer(bounded(name, TIMERS_MAX, labels), HdrTimer::new), labels);
+                : cached(key, registry.timer(seriesName(name, TIMERS_MAX, labels), HdrTimer::new), labels);
     }
 
     /** Caches the metric unless it is the {@code _other} series, to which any number of label values may map. */
-    private <M extends Metric> M kept(Wanted wanted, M metric, String... labels) {
-        if (registry.getMetrics().get(encoded(wanted.name, labels)) == metric) {
-            asked.put(wanted, metric);
+    private <M extends Metric> M cached(SeriesKey key, M metric, String... labels) {
+        if (registry.getMetrics().get(encoded(key.name, labels)) == metric) {
+            cache.put(key, metric);
         }
         return metric;
     }
 
     /** Returns the rate and latency of allocate requests to all pools over the last 15 minutes. */
-    public AnswerTimes allocateTimes() {
-        return allocateTimes;
+    public LatencyTimeline allocateLatency() {
+        return allocateLatency;
     }
 
     /** Registers a gauge, replacing one with the same name and labels. The gauge must not block. */
     public void gauge(String name, Gauge<? extends Number> gauge, String... labels) {
-        String encoded = encoded(known(name), labels);
-        if (registry.remove(encoded) || admitted(name, SERIES_MAX)) {
+        String encoded = encoded(requireDeclared(name), labels);
+        if (registry.remove(encoded) || tryAddSeries(name, SERIES_MAX)) {
             registry.register(encoded, gauge);
         }
     }
@@ -109,7 +109,7 @@ public final class Meters {
      * runs at each scrape and must not block for long.
      */
     public void family(String name, Family family) {
-        families.put(known(name), family);
+        families.put(requireDeclared(name), family);
     }
 
     /** Reports the current samples of one metric name. */
@@ -138,42 +138,43 @@ public final class Meters {
     }
 
     /** Returns the encoded name of the series, or that of the {@code _other} series if the limit is reached. */
-    private String bounded(String name, int max, String... labels) {
+    private String seriesName(String name, int max, String... labels) {
         String encoded = encoded(name, labels);
         if (registry.getMetrics().get(encoded) != null) {
             return encoded;
         }
-        known(name);
-        if (labels.length == 0 || admitted(name, max)) {
+        requireDeclared(name);
+        if (labels.length == 0 || tryAddSeries(name, max)) {
             return encoded;
         }
-        return encoded(name, others(labels));
+        return encoded(name, overflowLabels(labels));
     }
 
-    private boolean admitted(String name, int max) {
+    private boolean tryAddSeries(String name, int max) {
         boolean admitted =
-                series.computeIfAbsent(name, n -> new AtomicInteger()).getAndUpdate(n -> Math.min(n + 1, max)) < max;
+                seriesCounts.computeIfAbsent(name, n -> new AtomicInteger()).getAndUpdate(n -> Math.min(n + 1, max))
+                        < max;
         if (!admitted && (names == null || names.find(MetricNames.METRICS_CAPPED) != null)) {
             registry.counter(MetricNames.METRICS_CAPPED).inc();
         }
         return admitted;
     }
 
-    private static String[] others(String... labels) {
-        boolean open = false;
+    private static String[] overflowLabels(String... labels) {
+        boolean hasUnboundedLabel = false;
         for (int i = 0; i < labels.length; i += 2) {
-            open |= OPEN_LABELS.contains(labels[i]);
+            hasUnboundedLabel |= UNBOUNDED_LABELS.contains(labels[i]);
         }
         String[] others = labels.clone();
         for (int i = 0; i < labels.length; i += 2) {
-            if (!open || OPEN_LABELS.contains(labels[i])) {
+            if (!hasUnboundedLabel || UNBOUNDED_LABELS.contains(labels[i])) {
                 others[i + 1] = OTHER;
             }
         }
         return others;
     }
 
-    private String known(String name) {
+    private String requireDeclared(String name) {
         if (names != null && names.find(name) == null) {
             throw new IllegalArgumentException("The metric " + name + " is not declared in MetricNames.");
         }

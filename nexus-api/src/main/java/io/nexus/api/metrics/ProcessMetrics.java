@@ -13,14 +13,14 @@ import java.util.function.ToLongFunction;
 
 /** Registers the JVM and operating system metrics of this process. They are read only during a scrape. */
 public final class ProcessMetrics {
-    private static final Path STATUS = Path.of("/proc/self/status");
+    private static final Path PROC_STATUS = Path.of("/proc/self/status");
 
     private ProcessMetrics() {}
 
     public static void register(Meters meters) {
-        memory(meters, MetricNames.JVM_MEMORY_USED, MemoryUsage::getUsed);
-        memory(meters, MetricNames.JVM_MEMORY_COMMITTED, MemoryUsage::getCommitted);
-        memory(meters, MetricNames.JVM_MEMORY_MAX, MemoryUsage::getMax);
+        registerMemory(meters, MetricNames.JVM_MEMORY_USED, MemoryUsage::getUsed);
+        registerMemory(meters, MetricNames.JVM_MEMORY_COMMITTED, MemoryUsage::getCommitted);
+        registerMemory(meters, MetricNames.JVM_MEMORY_MAX, MemoryUsage::getMax);
         meters.family(
                 MetricNames.JVM_DIRECT_MEMORY,
                 samples -> ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)
@@ -28,8 +28,8 @@ public final class ProcessMetrics {
         meters.gauge(
                 MetricNames.JVM_THREADS,
                 () -> ManagementFactory.getThreadMXBean().getThreadCount());
-        collections(meters, MetricNames.JVM_GC_COLLECTIONS, GarbageCollectorMXBean::getCollectionCount, 1);
-        collections(meters, MetricNames.JVM_GC_SECONDS, GarbageCollectorMXBean::getCollectionTime, 1_000);
+        registerGc(meters, MetricNames.JVM_GC_COLLECTIONS, GarbageCollectorMXBean::getCollectionCount, 1);
+        registerGc(meters, MetricNames.JVM_GC_SECONDS, GarbageCollectorMXBean::getCollectionTime, 1_000);
         meters.gauge(
                 MetricNames.PROCESS_START,
                 () -> ManagementFactory.getRuntimeMXBean().getStartTime() / 1_000.0);
@@ -41,25 +41,25 @@ public final class ProcessMetrics {
         }
     }
 
-    private static void memory(Meters meters, String name, ToLongFunction<MemoryUsage> what) {
+    private static void registerMemory(Meters meters, String name, ToLongFunction<MemoryUsage> reader) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         meters.family(name, samples -> {
-            samples.add((double) what.applyAsLong(memory.getHeapMemoryUsage()), "area", "heap");
-            samples.add((double) what.applyAsLong(memory.getNonHeapMemoryUsage()), "area", "nonheap");
+            samples.add((double) reader.applyAsLong(memory.getHeapMemoryUsage()), "area", "heap");
+            samples.add((double) reader.applyAsLong(memory.getNonHeapMemoryUsage()), "area", "nonheap");
         });
     }
 
-    private static void collections(
-            Meters meters, String name, ToLongFunction<GarbageCollectorMXBean> what, double divisor) {
+    private static void registerGc(
+            Meters meters, String name, ToLongFunction<GarbageCollectorMXBean> reader, double divisor) {
         meters.family(
                 name,
                 samples -> ManagementFactory.getGarbageCollectorMXBeans()
-                        .forEach(gc -> samples.add(what.applyAsLong(gc) / divisor, "gc", gc.getName())));
+                        .forEach(gc -> samples.add(reader.applyAsLong(gc) / divisor, "gc", gc.getName())));
     }
 
     private static void residentMemory(Meters.Samples samples) {
         try {
-            for (String line : Files.readAllLines(STATUS)) {
+            for (String line : Files.readAllLines(PROC_STATUS)) {
                 if (line.startsWith("VmRSS:")) {
                     String kibibytes = line.replaceAll("[^0-9]", "");
                     samples.add(Long.parseLong(kibibytes) * 1_024.0);

@@ -21,12 +21,12 @@ public final class PrometheusText {
 
     private static final Logger LOG = LoggerFactory.getLogger(PrometheusText.class);
     private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private PrometheusText() {}
 
     public static String write(Meters meters) {
-        Map<String, Block> blocks = new TreeMap<>();
+        Map<String, MetricBlock> blocks = new TreeMap<>();
         meters.registry().getMetrics().forEach((encoded, metric) -> addMetric(blocks, encoded, metric));
         meters.families().forEach((name, family) -> addFamily(blocks, meters, name, family));
         StringBuilder out = new StringBuilder(16_384);
@@ -34,18 +34,18 @@ public final class PrometheusText {
         return out.toString();
     }
 
-    private static void addMetric(Map<String, Block> blocks, String encoded, Metric metric) {
+    private static void addMetric(Map<String, MetricBlock> blocks, String encoded, Metric metric) {
         int brace = encoded.indexOf('{');
-        String name = legal(brace < 0 ? encoded : encoded.substring(0, brace));
+        String name = sanitize(brace < 0 ? encoded : encoded.substring(0, brace));
         String labels = brace < 0 ? "" : encoded.substring(brace + 1, encoded.length() - 1);
-        Block block = blocks.computeIfAbsent(name, n -> new Block(type(metric)));
+        MetricBlock block = blocks.computeIfAbsent(name, n -> new MetricBlock(type(metric)));
         try {
             if (metric instanceof Gauge<?> gauge) {
                 if (gauge.getValue() instanceof Number value) {
                     block.sample(name, labels, value.doubleValue());
                 }
             } else if (metric instanceof Sampling sampling) {
-                summary(block, name, labels, sampling);
+                addSummary(block, name, labels, sampling);
             } else if (metric instanceof Counting counting) {
                 block.sample(name, labels, (double) counting.getCount());
             }
@@ -55,13 +55,13 @@ public final class PrometheusText {
         }
     }
 
-    private static void summary(Block block, String name, String labels, Sampling sampling) {
+    private static void addSummary(MetricBlock block, String name, String labels, Sampling sampling) {
         Snapshot snapshot = sampling.getSnapshot();
-        boolean timer = sampling instanceof Timer;
+        boolean isTimer = sampling instanceof Timer;
         for (double quantile : QUANTILES) {
-            String quantiled = labels + (labels.isEmpty() ? "" : ",") + "quantile=\"" + quantile + '"';
+            String quantileLabels = labels + (labels.isEmpty() ? "" : ",") + "quantile=\"" + quantile + '"';
             double value = snapshot.size() == 0 ? Double.NaN : snapshot.getValue(quantile);
-            block.sample(name, quantiled, timer ? value / NANOS : value);
+            block.sample(name, quantileLabels, isTimer ? value / NANOS_PER_SECOND : value);
         }
         double sum = Meters.sumSeconds((Metric) sampling);
         if (!Double.isNaN(sum)) {
@@ -72,11 +72,11 @@ public final class PrometheusText {
         }
     }
 
-    private static void addFamily(Map<String, Block> blocks, Meters meters, String name, Meters.Family family) {
+    private static void addFamily(Map<String, MetricBlock> blocks, Meters meters, String name, Meters.Family family) {
         MetricNames.Metric described = meters.describe(name);
         MetricNames.Type type =
                 described == null || described.type() == null ? MetricNames.Type.GAUGE : described.type();
-        Block block = blocks.computeIfAbsent(name, n -> new Block(type));
+        MetricBlock block = blocks.computeIfAbsent(name, n -> new MetricBlock(type));
         try {
             family.collect((value, labels) -> {
                 if (block.lines.size() < Meters.SERIES_MAX) {
@@ -99,7 +99,7 @@ public final class PrometheusText {
     }
 
     /** Replaces characters that Prometheus does not allow, such as the dots and dashes in libraries' metric names. */
-    private static String legal(String name) {
+    private static String sanitize(String name) {
         StringBuilder out = new StringBuilder(name);
         for (int i = 0; i < out.length(); i++) {
             char c = out.charAt(i);
@@ -112,11 +112,11 @@ public final class PrometheusText {
     }
 
     /** The samples of one metric name, which the format requires to be contiguous. */
-    private static final class Block {
+    private static final class MetricBlock {
         private final MetricNames.Type type;
         private final List<String> lines = new ArrayList<>();
 
-        Block(MetricNames.Type type) {
+        MetricBlock(MetricNames.Type type) {
             this.type = type;
         }
 

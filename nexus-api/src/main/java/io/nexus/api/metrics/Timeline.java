@@ -35,33 +35,33 @@ public final class Timeline {
      * @param count the number of events; negative to correct an earlier count
      */
     public synchronized void add(long count) {
-        moveOn();
-        counts[place(slot)] += count;
+        advance();
+        counts[indexOf(slot)] += count;
     }
 
     /** Returns the events per second of up to {@value #SLOTS} completed slots, oldest first. */
     public synchronized double[] perSecond() {
-        moveOn();
-        double[] told = new double[(int) Math.min(SLOTS, slot)];
-        for (int i = 0; i < told.length; i++) {
-            told[i] = Math.max(0, counts[place(slot - told.length + i)]) / (double) SLOT_SECONDS;
+        advance();
+        double[] rates = new double[(int) Math.min(SLOTS, slot)];
+        for (int i = 0; i < rates.length; i++) {
+            rates[i] = Math.max(0, counts[indexOf(slot - rates.length + i)]) / (double) SLOT_SECONDS;
         }
-        return told;
+        return rates;
     }
 
-    private void moveOn() {
-        long now = Math.max(slot, (nanoClock.getAsLong() - startNanos) / SLOT_NANOS);
-        if (now - slot > SLOTS) {
+    private void advance() {
+        long currentSlot = Math.max(slot, (nanoClock.getAsLong() - startNanos) / SLOT_NANOS);
+        if (currentSlot - slot > SLOTS) {
             Arrays.fill(counts, 0);
-            slot = now;
+            slot = currentSlot;
         }
-        while (slot < now) {
+        while (slot < currentSlot) {
             slot++;
-            counts[place(slot)] = 0;
+            counts[indexOf(slot)] = 0;
         }
     }
 
-    private int place(long number) {
+    private int indexOf(long number) {
         return (int) (number % counts.length);
     }
 }

@@ -376,7 +376,7 @@ public final class AllocationService {
         meters.counter(MetricNames.ALLOCATIONS, "pool", pool, "result", result).inc();
         long nanos = System.nanoTime() - startNanos;
         meters.timer(MetricNames.ALLOCATION_LATENCY, "pool", pool).update(nanos, TimeUnit.NANOSECONDS);
-        meters.allocateTimes().answered(nanos);
+        meters.allocateLatency().record(nanos);
     }
 
     private static AllocationView one(PoolCommands.Done done) {

@@ -45,7 +45,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
         @Override
         public void close(Status status, Metadata trailers) {
             finished(status.getCode());
-            meters.refused(GrpcErrors.reason(status, trailers));
+            meters.countRejection(GrpcErrors.reason(status, trailers));
             super.close(status, trailers);
         }
 

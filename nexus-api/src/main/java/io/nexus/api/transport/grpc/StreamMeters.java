@@ -26,7 +26,7 @@ final class StreamMeters {
 
     void replied(Reply reply) {
         if (reply.hasError()) {
-            meters.refused(GrpcErrors.reason(reply.getError()));
+            meters.countRejection(GrpcErrors.reason(reply.getError()));
         }
         int code = reply.hasError() ? reply.getError().getCode() : Status.Code.OK.value();
         byCode.computeIfAbsent(

@@ -77,15 +77,15 @@ public final class HttpServer implements AutoCloseable {
     private static final int SELECTORS_MAX = 4;
 
     /** Idle timeout between requests. A BNG polls /health every five seconds on one connection. */
-    private static final long IDLE_MILLIS = 30_000;
+    private static final long IDLE_TIMEOUT_MILLIS = 30_000;
     /** Minimum idle timeout while a request is read or answered. A long request timeout raises it. */
-    private static final long REQUEST_IDLE_MILLIS = 10_000;
+    private static final long REQUEST_IDLE_TIMEOUT_MILLIS = 10_000;
     /** A request whose body arrives more slowly is aborted, so that slow clients cannot tie up threads. */
     private static final long BODY_BYTES_PER_SECOND_MIN = 512;
 
-    private static final long STOP_MILLIS = 5_000;
-    private static final String START = "nexus.start";
-    private static final String UNMATCHED = "_unmatched";
+    private static final long SHUTDOWN_TIMEOUT_MILLIS = 5_000;
+    private static final String START_NANOS_ATTRIBUTE = "nexus.start";
+    private static final String UNMATCHED_ROUTE = "_unmatched";
 
     private final int selectors = Math.min(SELECTORS_MAX, Runtime.getRuntime().availableProcessors());
     private final Settings settings;
@@ -115,7 +115,7 @@ public final class HttpServer implements AutoCloseable {
             RecordService records,
             Keyspace keyspace,
             Queries queries,
-            BngReleaseService gateways,
+            BngReleaseService bngReleases,
             Watches watches,
             CatalogueServices catalogue,
             Verifications verifications,
@@ -130,8 +130,9 @@ public final class HttpServer implements AutoCloseable {
     /** Returns once the server is listening. Throws an unchecked exception if the address cannot be bound. */
     public void start() {
         // Acceptors and selectors occupy their threads permanently, so they come on top of the request threads.
-        int connecting = ACCEPTORS + selectors;
-        QueuedThreadPool threads = new QueuedThreadPool(settings.threadsMax() + connecting, THREADS_MIN + connecting);
+        int connectorThreads = ACCEPTORS + selectors;
+        QueuedThreadPool threads =
+                new QueuedThreadPool(settings.threadsMax() + connectorThreads, THREADS_MIN + connectorThreads);
         threads.setReservedThreads(0);
         threads.setName("nexus-http");
         threads.setDaemon(true);
@@ -164,15 +165,15 @@ public final class HttpServer implements AutoCloseable {
         Javalin running = javalin;
         if (running != null) {
             javalin = null;
-            finishRequests();
+            awaitRequestsInFlight();
             running.stop();
         }
     }
 
     /** Waits only for requests. Jetty's graceful stop would also wait for the idle connections that BNGs keep open. */
-    private void finishRequests() {
+    private void awaitRequestsInFlight() {
         try {
-            graceful.shutdown().get(STOP_MILLIS, TimeUnit.MILLISECONDS);
+            graceful.shutdown().get(SHUTDOWN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -205,9 +206,9 @@ public final class HttpServer implements AutoCloseable {
             handler.insertHandler(new WatchStream(services.watches(), meters));
         });
         BodyReader bodies = new BodyReader(settings.threadsMax() / 2);
-        Routes routes = new Routes(config.routes, new Routes.Terms(settings.timeout(), threads, bodies));
+        Routes routes = new Routes(config.routes, new Routes.Settings(settings.timeout(), threads, bodies));
         new ShortRoutes(services.allocations(), services.lookups()).register(routes);
-        QueryRoutes queries = new QueryRoutes(services.queries(), services.gateways(), services.pools());
+        QueryRoutes queries = new QueryRoutes(services.queries(), services.bngReleases(), services.pools());
         queries.register(routes);
         new ApiV1Routes(services.allocations(), services.lookups(), services.pools(), services.cluster(), queries)
                 .register(routes);
@@ -221,10 +222,10 @@ public final class HttpServer implements AutoCloseable {
         new ActivityRoutes(services.pools(), meters).register(routes);
         new PageRoutes().register(routes);
         new OpenApiRoutes(services.cluster().version()).register(routes);
-        config.routes.before(context -> context.attribute(START, System.nanoTime()));
-        config.routes.after(this::measure);
+        config.routes.before(context -> context.attribute(START_NANOS_ATTRIBUTE, System.nanoTime()));
+        config.routes.after(this::recordMetrics);
         config.routes.exception(HttpResponseException.class, HttpServer::routingError);
-        config.routes.exception(Exception.class, HttpServer::fault);
+        config.routes.exception(Exception.class, HttpServer::internalError);
     }
 
     private RadiusRoutes radiusRoutes() {
@@ -235,7 +236,7 @@ public final class HttpServer implements AutoCloseable {
                         services.allocations(),
                         services.lookups(),
                         services.pools(),
-                        services.gateways(),
+                        services.bngReleases(),
                         sessions,
                         services.clock()));
     }
@@ -250,7 +251,8 @@ public final class HttpServer implements AutoCloseable {
         // Javalin cannot decode the non-standard UTF-16 escapes and would answer 500.
         http.setUriCompliance(http.getUriCompliance().without("nexus", UriCompliance.Violation.UTF16_ENCODINGS));
         http.setRequestHeaderSize(HEADER_BYTES_MAX);
-        http.setIdleTimeout(Math.max(REQUEST_IDLE_MILLIS, 2 * settings.timeout().toMillis()));
+        http.setIdleTimeout(
+                Math.max(REQUEST_IDLE_TIMEOUT_MILLIS, 2 * settings.timeout().toMillis()));
         ServerConnector connector =
                 new ServerConnector(server, null, null, null, ACCEPTORS, selectors, new HttpConnectionFactory(http));
         connector.setHost(
@@ -258,17 +260,17 @@ public final class HttpServer implements AutoCloseable {
                         ? settings.address().getHostString()
                         : settings.address().getAddress().getHostAddress());
         connector.setPort(settings.address().getPort());
-        connector.setIdleTimeout(IDLE_MILLIS);
+        connector.setIdleTimeout(IDLE_TIMEOUT_MILLIS);
         return connector;
     }
 
-    private void measure(Context context) {
-        String matched = context.attribute(Routes.ROUTE);
-        String route = matched == null ? UNMATCHED : matched;
-        Long start = context.attribute(START);
+    private void recordMetrics(Context context) {
+        String matched = context.attribute(Routes.ROUTE_ATTRIBUTE);
+        String route = matched == null ? UNMATCHED_ROUTE : matched;
+        Long start = context.attribute(START_NANOS_ATTRIBUTE);
         meters.counter(MetricNames.HTTP_REQUESTS, "route", route, "status", Integer.toString(context.statusCode()))
                 .inc();
-        meters.refused(context.attribute(Exchange.REASON));
+        meters.countRejection(context.attribute(Exchange.REASON_ATTRIBUTE));
         if (start != null) {
             meters.timer(MetricNames.HTTP_LATENCY, "route", route)
                     .update(System.nanoTime() - start, TimeUnit.NANOSECONDS);
@@ -291,7 +293,7 @@ public final class HttpServer implements AutoCloseable {
         Exchange.error(context, status, reason, message, null);
     }
 
-    private static void fault(Exception error, Context context) {
+    private static void internalError(Exception error, Context context) {
         Problem problem = Problems.of(error);
         Exchange.error(context, 500, problem.reason().name(), problem.message(), null);
     }

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * start the next write and notify the watch.
  */
 final class WatchConnection implements WatchSink {
-    private static final String GREETING = "retry: 1000\n\n";
+    private static final String PREAMBLE = "retry: 1000\n\n";
 
     private final Response response;
     private final Callback callback;
-    private final StringBuilder waiting = new StringBuilder(GREETING);
+    private final StringBuilder pending = new StringBuilder(PREAMBLE);
     private Watches.@Nullable Watch watch;
     private boolean writing;
     private boolean ending;
-    private boolean over;
+    private boolean closed;
 
     WatchConnection(Response response, Callback callback) {
         this.response = response;
@@ -42,12 +42,12 @@ final class WatchConnection implements WatchSink {
 
     /** Attaches the watch and sends the response headers at once, so that the client knows that it is connected. */
     void open(Watches.Watch opened) {
-        boolean gone;
+        boolean isClosed;
         synchronized (this) {
             watch = opened;
-            gone = over;
+            isClosed = closed;
         }
-        if (gone) {
+        if (isClosed) {
             opened.cancel();
         } else {
             write();
@@ -57,7 +57,7 @@ final class WatchConnection implements WatchSink {
 
     @Override
     public synchronized boolean ready() {
-        return watch != null && !writing && !ending && !over && waiting.isEmpty();
+        return watch != null && !writing && !ending && !closed && pending.isEmpty();
     }
 
     synchronized boolean isWriting() {
@@ -66,17 +66,17 @@ final class WatchConnection implements WatchSink {
 
     @Override
     public void send(WatchEvent event, String token) {
-        append(WatchText.of(event, token), false);
+        append(WatchEventEncoder.encode(event, token), false);
     }
 
     @Override
-    public void end(@Nullable Problem why) {
-        append(why == null ? "" : WatchText.end(why), true);
+    public void end(@Nullable Problem problem) {
+        append(problem == null ? "" : WatchEventEncoder.encodeEnd(problem), true);
     }
 
     private void append(String text, boolean last) {
         synchronized (this) {
-            waiting.append(text);
+            pending.append(text);
             ending |= last;
         }
         write();
@@ -86,19 +86,19 @@ final class WatchConnection implements WatchSink {
         ByteBuffer bytes;
         boolean last;
         synchronized (this) {
-            if (writing || over || (waiting.isEmpty() && !ending)) {
+            if (writing || closed || (pending.isEmpty() && !ending)) {
                 return;
             }
             writing = true;
             last = ending;
-            over = last;
-            bytes = ByteBuffer.wrap(waiting.toString().getBytes(StandardCharsets.UTF_8));
-            waiting.setLength(0);
+            closed = last;
+            bytes = ByteBuffer.wrap(pending.toString().getBytes(StandardCharsets.UTF_8));
+            pending.setLength(0);
         }
-        response.write(last, bytes, last ? callback : new Written());
+        response.write(last, bytes, last ? callback : new WriteCallback());
     }
 
-    private final class Written implements Callback {
+    private final class WriteCallback implements Callback {
         @Override
         public InvocationType getInvocationType() {
             return InvocationType.NON_BLOCKING;
@@ -121,7 +121,7 @@ final class WatchConnection implements WatchSink {
         public void failed(Throwable cause) {
             Watches.Watch open;
             synchronized (WatchConnection.this) {
-                over = true;
+                closed = true;
                 open = watch;
             }
             if (open != null) {

@@ -28,7 +28,7 @@ final class WatchStream extends Handler.Wrapper {
     static final String PATH = "/api/v1/watch";
     private static final String LAST_EVENT_ID = "Last-Event-ID";
     /** Maps field names of the gRPC request to their names in the HTTP request, for error responses. */
-    private static final Map<String, String> SPELLING =
+    private static final Map<String, String> FIELD_NAMES =
             Map.of("pools", "pool", "subscribers", "subscriber", "prefixes", "prefix", "resume_token", LAST_EVENT_ID);
 
     private final Watches watches;
@@ -50,12 +50,12 @@ final class WatchStream extends Handler.Wrapper {
             return true;
         }
         try {
-            Watches.Request wanted = wanted(request);
+            Watches.Request watchRequest = parseRequest(request);
             WatchConnection connection = new WatchConnection(response, callback);
             // The idle timeout closes a stream whose write is stalled, but not one that merely has no events.
             request.addIdleTimeoutListener(timeout -> connection.isWriting());
-            connection.open(watches.open(wanted, connection, "http"));
-            count(200);
+            connection.open(watches.open(watchRequest, connection, "http"));
+            countRequest(200);
         } catch (ProblemException e) {
             Problem problem = e.problem();
             if (problem.retryAfter() != null) {
@@ -67,11 +67,11 @@ final class WatchStream extends Handler.Wrapper {
         return true;
     }
 
-    private static Watches.Request wanted(Request request) {
+    private static Watches.Request parseRequest(Request request) {
         Fields query = Request.extractQueryParameters(request);
-        String last = request.getHeaders().get(LAST_EVENT_ID);
-        String since = last != null && !last.isEmpty() ? last : first(query, "since");
-        String snapshot = first(query, "snapshot");
+        String lastEventId = request.getHeaders().get(LAST_EVENT_ID);
+        String since = lastEventId != null && !lastEventId.isEmpty() ? lastEventId : firstOrEmpty(query, "since");
+        String snapshot = firstOrEmpty(query, "snapshot");
         if (!List.of("", "true", "false").contains(snapshot)) {
             throw Problem.field("snapshot", "must be true or false").exception();
         }
@@ -83,28 +83,28 @@ final class WatchStream extends Handler.Wrapper {
                 !snapshot.equals("false"));
     }
 
-    private static String first(Fields query, String name) {
+    private static String firstOrEmpty(Fields query, String name) {
         String value = query.getValue(name);
         return value == null ? "" : value;
     }
 
     private void fail(
             Response response, Callback callback, int status, String reason, String message, @Nullable String field) {
-        count(status);
-        String named = field == null ? null : SPELLING.getOrDefault(field, field);
-        String spelled =
-                field == null || named == null ? message : message.replaceFirst("^" + field + ":", named + ":");
+        countRequest(status);
+        String httpField = field == null ? null : FIELD_NAMES.getOrDefault(field, field);
+        String httpMessage =
+                field == null || httpField == null ? message : message.replaceFirst("^" + field + ":", httpField + ":");
         ObjectNode body =
-                JsonNodeFactory.instance.objectNode().put("error", spelled).put("reason", reason);
-        if (named != null) {
-            body.put("field", named);
+                JsonNodeFactory.instance.objectNode().put("error", httpMessage).put("reason", reason);
+        if (httpField != null) {
+            body.put("field", httpField);
         }
         response.setStatus(status);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
         response.write(true, ByteBuffer.wrap(body.toString().getBytes(StandardCharsets.UTF_8)), callback);
     }
 
-    private void count(int status) {
+    private void countRequest(int status) {
         meters.counter(MetricNames.HTTP_REQUESTS, "route", PATH, "status", Integer.toString(status))
                 .inc();
     }

@@ -40,8 +40,8 @@ import java.util.stream.Stream;
  * <p>Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
  */
 final class BaseLevelAccounting {
-    private static final Requests.Freshness OWNERS = new Requests.Freshness("", 0, true);
-    private static final Set<Reason> GONE = Set.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED);
+    private static final Requests.Freshness LINEARIZABLE = new Requests.Freshness("", 0, true);
+    private static final Set<Reason> ALREADY_RELEASED = Set.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED);
 
     private final AllocationService allocations;
     private final LookupService lookups;
@@ -54,13 +54,13 @@ final class BaseLevelAccounting {
             AllocationService allocations,
             LookupService lookups,
             PoolService pools,
-            BngReleaseService gateways,
+            BngReleaseService bngReleases,
             RadiusSessions sessions,
             InstantSource clock) {
         this.allocations = allocations;
         this.lookups = lookups;
         this.pools = pools;
-        this.restarts = new BaseLevelRestarts(gateways, clock);
+        this.restarts = new BaseLevelRestarts(bngReleases, clock);
         this.clock = clock;
         this.sessions = sessions;
     }
@@ -71,21 +71,21 @@ final class BaseLevelAccounting {
 
     /* --------------- Start and Interim-Update --------------- */
 
-    CompletableFuture<Void> keep(RadiusPacket packet, String space, long deadlineNanos) {
-        return sessions.standing(packet).thenCompose(standing -> switch (standing) {
+    CompletableFuture<Void> renew(RadiusPacket packet, String space, long deadlineNanos) {
+        return sessions.status(packet).thenCompose(status -> switch (status) {
             case LATEST ->
                 lookups.known(packet.subscriber())
-                        .thenCompose(held -> allocate(used(packet, space, held), deadlineNanos))
-                        .thenCompose(kept -> sessions.reported(packet, deadlineNanos));
-            case FORMER ->
-                held(packet, space, deadlineNanos)
-                        .thenCompose(held -> allocate(stillThere(packet, held), deadlineNanos));
+                        .thenCompose(views -> allocate(requestsForLatestSession(packet, space, views), deadlineNanos))
+                        .thenCompose(done -> sessions.reported(packet, deadlineNanos));
+            case SUPERSEDED ->
+                readFromLeaders(packet, space, deadlineNanos)
+                        .thenCompose(views -> allocate(renewalsAtBng(packet, views), deadlineNanos));
             case STOPPED -> CompletableFuture.completedFuture(null);
         });
     }
 
-    private CompletableFuture<Void> allocate(List<AllocateRequest> wanted, long deadlineNanos) {
-        return CompletableFuture.allOf(wanted.stream()
+    private CompletableFuture<Void> allocate(List<AllocateRequest> requests, long deadlineNanos) {
+        return CompletableFuture.allOf(requests.stream()
                 .map(request -> allocations.allocate(request, deadlineNanos))
                 .toArray(CompletableFuture[]::new));
     }
@@ -94,22 +94,22 @@ final class BaseLevelAccounting {
      * Returns renewals for the leases at this BNG, which is all that a superseded session may keep. It cannot renew a
      * lease that moved to the latest session's BNG, or one for which its BNG reports another address.
      */
-    private List<AllocateRequest> stillThere(RadiusPacket packet, List<AllocationView> holdings) {
-        List<AllocateRequest> wanted = new ArrayList<>();
-        for (AllocationView holding : holdings) {
-            PoolEntry pool = holding.pool();
-            if (pool != null && isPlain(holding) && isGivenThere(packet, holding) && mayBeUsed(packet, holding)) {
-                wanted.add(extension(packet, pool, holding.allocation()));
+    private List<AllocateRequest> renewalsAtBng(RadiusPacket packet, List<AllocationView> views) {
+        List<AllocateRequest> requests = new ArrayList<>();
+        for (AllocationView view : views) {
+            PoolEntry pool = view.pool();
+            if (pool != null && hasNoDuid(view) && isAllocatedAtBng(packet, view) && mayBeUsed(packet, view)) {
+                requests.add(renewal(packet, pool, view.allocation()));
             }
         }
-        return wanted;
+        return requests;
     }
 
     /** A BNG may omit a kind of address, but if it reports one kind, it reports every address of that kind. */
-    private static boolean mayBeUsed(RadiusPacket packet, AllocationView holding) {
-        Prefix prefix = holding.allocation().prefix();
-        List<Prefix> named = packet.addresses();
-        return named.contains(prefix) || named.stream().noneMatch(other -> kind(other) == kind(prefix));
+    private static boolean mayBeUsed(RadiusPacket packet, AllocationView view) {
+        Prefix prefix = view.allocation().prefix();
+        List<Prefix> reported = packet.addresses();
+        return reported.contains(prefix) || reported.stream().noneMatch(other -> kind(other) == kind(prefix));
     }
 
     private static RadiusAttribute kind(Prefix prefix) {
@@ -120,37 +120,38 @@ final class BaseLevelAccounting {
      * Returns the requests for the latest session: it renews its leases, takes over reported ones from another BNG, and
      * allocates reported addresses that it does not hold.
      */
-    private List<AllocateRequest> used(RadiusPacket packet, String space, List<AllocationView> holdings) {
-        List<AllocateRequest> wanted = stillThere(packet, holdings);
+    private List<AllocateRequest> requestsForLatestSession(
+            RadiusPacket packet, String space, List<AllocationView> views) {
+        List<AllocateRequest> requests = renewalsAtBng(packet, views);
         List<Prefix> missing = new ArrayList<>(packet.addresses());
-        for (AllocationView holding : holdings) {
-            PoolEntry pool = holding.pool();
-            Prefix prefix = holding.allocation().prefix();
+        for (AllocationView view : views) {
+            PoolEntry pool = view.pool();
+            Prefix prefix = view.allocation().prefix();
             boolean isUsed = missing.remove(prefix);
-            if (isUsed && pool != null && isPlain(holding) && !isGivenThere(packet, holding)) {
-                wanted.add(extension(packet, pool, holding.allocation()));
+            if (isUsed && pool != null && hasNoDuid(view) && !isAllocatedAtBng(packet, view)) {
+                requests.add(renewal(packet, pool, view.allocation()));
             }
         }
         for (Prefix prefix : missing) {
             pools.around(space, prefix)
-                    .filter(pool -> isGivenOut(pool.spec(), prefix))
-                    .ifPresent(pool -> wanted.add(request(packet, pool, prefix, RadiusLease.seconds(pool.spec()))));
+                    .filter(pool -> isAllocatable(pool.spec(), prefix))
+                    .ifPresent(pool -> requests.add(request(packet, pool, prefix, RadiusLease.seconds(pool.spec()))));
         }
-        if (wanted.isEmpty()) {
+        if (requests.isEmpty()) {
             pools.ages().requireRecentCatalogue(); // the address may be in a pool that only other nodes know
         }
-        return wanted;
+        return requests;
     }
 
     /** Returns false for addresses that are in use but never allocated: excluded static ones, and parts of a prefix. */
-    private static boolean isGivenOut(PoolSpec pool, Prefix prefix) {
+    private static boolean isAllocatable(PoolSpec pool, Prefix prefix) {
         AddressPlan plan = AddressPlan.of(pool);
         OptionalLong unit = plan.unit(prefix);
         return unit.isPresent() && !plan.isWithheld(unit.getAsLong());
     }
 
-    private AllocateRequest extension(RadiusPacket packet, PoolEntry pool, Allocation had) {
-        return request(packet, pool, had.prefix(), RadiusLease.seconds(pool.spec(), had, clock.millis()));
+    private AllocateRequest renewal(RadiusPacket packet, PoolEntry pool, Allocation lease) {
+        return request(packet, pool, lease.prefix(), RadiusLease.seconds(pool.spec(), lease, clock.millis()));
     }
 
     private static AllocateRequest request(RadiusPacket packet, PoolEntry pool, Prefix prefix, long seconds) {
@@ -164,10 +165,10 @@ final class BaseLevelAccounting {
      * writes its session record before it allocates anything.
      */
     CompletableFuture<Void> stop(RadiusPacket packet, String space, long deadlineNanos) {
-        return held(packet, space, deadlineNanos)
-                .thenCompose(held -> sessions.stop(packet, deadlineNanos)
+        return readFromLeaders(packet, space, deadlineNanos)
+                .thenCompose(views -> sessions.stop(packet, deadlineNanos)
                         .thenCompose(isLatest -> isLatest
-                                ? release(packet, held, deadlineNanos)
+                                ? release(packet, views, deadlineNanos)
                                 : CompletableFuture.completedFuture(null)));
     }
 
@@ -175,32 +176,36 @@ final class BaseLevelAccounting {
      * Reads the subscriber's allocations from the leaders. The local replica tells which pools to ask. The session's
      * own addresses add the pools of a login that the replica does not show yet.
      */
-    private CompletableFuture<List<AllocationView>> held(RadiusPacket packet, String space, long deadlineNanos) {
+    private CompletableFuture<List<AllocationView>> readFromLeaders(
+            RadiusPacket packet, String space, long deadlineNanos) {
         return lookups.known(packet.subscriber())
                 .thenCombine(sessions.addresses(packet), (known, used) -> {
-                    Stream<String> there = known.stream()
-                            .filter(holding -> isLeasedThere(packet, holding))
-                            .map(holding -> holding.allocation().poolId());
-                    Stream<String> around = used.stream()
+                    Stream<String> poolsAtBng = known.stream()
+                            .filter(view -> isLeasedAtBng(packet, view))
+                            .map(view -> view.allocation().poolId());
+                    Stream<String> poolsOfAddresses = used.stream()
                             .flatMap(prefix -> pools.around(space, prefix).stream())
                             .map(pool -> pool.spec().id());
-                    return Stream.concat(there, around).distinct().toList();
+                    return Stream.concat(poolsAtBng, poolsOfAddresses)
+                            .distinct()
+                            .toList();
                 })
                 .thenCompose(poolIds -> {
                     if (poolIds.isEmpty()) {
                         pools.ages().requireRecentCatalogue();
                     }
                     return Futures.all(poolIds.stream()
-                            .map(id -> lookups.bySubscriber(packet.subscriber(), id, OWNERS, deadlineNanos))
+                            .map(id -> lookups.bySubscriber(packet.subscriber(), id, LINEARIZABLE, deadlineNanos))
                             .toList());
                 })
-                .thenApply(found ->
-                        found.stream().flatMap(one -> one.holdings().stream()).toList());
+                .thenApply(found -> found.stream()
+                        .flatMap(result -> result.holdings().stream())
+                        .toList());
     }
 
-    private CompletableFuture<Void> release(RadiusPacket packet, List<AllocationView> holdings, long deadlineNanos) {
-        return CompletableFuture.allOf(holdings.stream()
-                .filter(holding -> isLeasedThere(packet, holding))
+    private CompletableFuture<Void> release(RadiusPacket packet, List<AllocationView> views, long deadlineNanos) {
+        return CompletableFuture.allOf(views.stream()
+                .filter(view -> isLeasedAtBng(packet, view))
                 .map(AllocationView::allocation)
                 .map(allocation -> release(allocation, deadlineNanos))
                 .toArray(CompletableFuture[]::new));
@@ -216,25 +221,25 @@ final class BaseLevelAccounting {
                 .build();
         return allocations.release(request, deadlineNanos).handle((done, thrown) -> {
             Problem problem = thrown == null ? null : Problems.of(thrown);
-            if (problem != null && !GONE.contains(problem.reason())) {
+            if (problem != null && !ALREADY_RELEASED.contains(problem.reason())) {
                 throw problem.exception();
             }
             return null;
         });
     }
 
-    private static boolean isLeasedThere(RadiusPacket packet, AllocationView holding) {
-        return isPlain(holding)
-                && isGivenThere(packet, holding)
-                && holding.allocation().type() != AllocType.PERMANENT;
+    private static boolean isLeasedAtBng(RadiusPacket packet, AllocationView view) {
+        return hasNoDuid(view)
+                && isAllocatedAtBng(packet, view)
+                && view.allocation().type() != AllocType.PERMANENT;
     }
 
-    private static boolean isGivenThere(RadiusPacket packet, AllocationView holding) {
-        return holding.allocation().attachment().gateway().equals(packet.gateway());
+    private static boolean isAllocatedAtBng(RadiusPacket packet, AllocationView view) {
+        return view.allocation().attachment().gateway().equals(packet.bngId());
     }
 
     /** An allocation with a DUID belongs to a DHCPv6 client, and RADIUS leaves it alone. */
-    private static boolean isPlain(AllocationView holding) {
-        return holding.allocation().owner().duid().length == 0;
+    private static boolean hasNoDuid(AllocationView view) {
+        return view.allocation().owner().duid().length == 0;
     }
 }

@@ -2,7 +2,7 @@ package io.nexus.api.transport.radius;
 
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
-import io.nexus.api.transport.radius.RadiusReply.Given;
+import io.nexus.api.transport.radius.RadiusReply.GrantedLease;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.Allocation;
 import java.util.List;
@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 record BaseLevelLogin(AllocationService allocations, RadiusSessions sessions, RadiusSessions.Login login)
         implements LoginTransaction {
     @Override
-    public CompletableFuture<Granted> take(LeaseSource source, long deadlineNanos) {
+    public CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos) {
         return allocations.allocate(
                 RadiusLease.request(login.packet(), source.id(), source.ip(), source.leaseSeconds()), deadlineNanos);
     }
 
     @Override
-    public CompletableFuture<?> giveBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
+    public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
         if (granted == null || !granted.created()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -36,12 +36,12 @@ record BaseLevelLogin(AllocationService allocations, RadiusSessions sessions, Ra
     }
 
     @Override
-    public CompletableFuture<String> commit(List<Given> given, long deadlineNanos) {
-        return sessions.accepted(login, given, deadlineNanos).thenApply(recorded -> "");
+    public CompletableFuture<String> commit(List<GrantedLease> granted, long deadlineNanos) {
+        return sessions.accepted(login, granted, deadlineNanos).thenApply(recorded -> "");
     }
 
     @Override
     public CompletableFuture<?> abort(long deadlineNanos) {
-        return sessions.refused(login, deadlineNanos);
+        return sessions.rejected(login, deadlineNanos);
     }
 }

@@ -22,56 +22,58 @@ final class BaseLevelRestarts {
     /** Covers the one-second resolution of Acct-Delay-Time and the clock skew between nodes. */
     private static final long SLACK_MILLIS = 5_000;
     /** A report after a longer silence is about a new restart. */
-    private static final long REPEATED_WITHIN_MILLIS = 600_000;
+    private static final long RETRANSMISSION_WINDOW_MILLIS = 600_000;
     /** If more BNGs have a pending restart, the oldest entry is dropped. */
-    private static final int WAITING_MAX = 1_024;
+    private static final int PENDING_RESTARTS_MAX = 1_024;
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    private final BngReleaseService gateways;
+    private final BngReleaseService bngReleases;
     private final InstantSource clock;
 
-    private final Map<String, Waiting> waiting = new LinkedHashMap<>() { // by BNG id; guarded by itself
+    private final Map<String, PendingRestart> pending = new LinkedHashMap<>() { // by BNG id; guarded by itself
                 @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Waiting> eldest) {
-                    return size() > WAITING_MAX;
+                protected boolean removeEldestEntry(Map.Entry<String, PendingRestart> eldest) {
+                    return size() > PENDING_RESTARTS_MAX;
                 }
             };
 
-    BaseLevelRestarts(BngReleaseService gateways, InstantSource clock) {
-        this.gateways = gateways;
+    BaseLevelRestarts(BngReleaseService bngReleases, InstantSource clock) {
+        this.bngReleases = bngReleases;
         this.clock = clock;
     }
 
     /** A restart whose sessions have not all been released yet. */
-    private record Waiting(long restartedMillis, long reportedMillis) {}
+    private record PendingRestart(long restartedMillis, long reportedMillis) {}
 
     /** Releases the leases that the BNG's subscribers had before the restart and have not renewed since. */
     CompletableFuture<Void> report(RadiusPacket packet, long deadlineNanos) {
         long now = clock.millis();
-        long delaySeconds = Math.min(packet.whole("Acct-Delay-Time"), now / MILLIS_PER_SECOND);
+        long delaySeconds = Math.min(packet.integer("Acct-Delay-Time"), now / MILLIS_PER_SECOND);
         long reported = packet.receivedMillis(now) - delaySeconds * MILLIS_PER_SECOND;
-        long first = delaySeconds > 0 ? reported : first(packet.gateway(), reported, now);
-        boolean isJustNow = now - first < MILLIS_PER_SECOND;
-        long restarted = Math.max(1, isJustNow ? first : first - SLACK_MILLIS);
-        return gateways.releaseIdle(packet.gateway(), restarted, deadlineNanos)
-                .thenAccept(released -> done(packet.gateway()));
+        long earliest = delaySeconds > 0 ? reported : earliestRestart(packet.bngId(), reported, now);
+        boolean isJustNow = now - earliest < MILLIS_PER_SECOND;
+        long restarted = Math.max(1, isJustNow ? earliest : earliest - SLACK_MILLIS);
+        return bngReleases
+                .releaseIdle(packet.bngId(), restarted, deadlineNanos)
+                .thenAccept(released -> clearPending(packet.bngId()));
     }
 
-    private long first(String gateway, long restartedMillis, long now) {
-        synchronized (waiting) {
-            Waiting known = waiting.get(gateway);
-            boolean isRepeated = known != null && now - known.reportedMillis < REPEATED_WITHIN_MILLIS;
-            long first =
-                    isRepeated && known != null ? Math.min(known.restartedMillis, restartedMillis) : restartedMillis;
-            waiting.put(gateway, new Waiting(first, now));
-            return first;
+    private long earliestRestart(String bngId, long restartedMillis, long now) {
+        synchronized (pending) {
+            PendingRestart known = pending.get(bngId);
+            boolean isRetransmission = known != null && now - known.reportedMillis < RETRANSMISSION_WINDOW_MILLIS;
+            long earliest = isRetransmission && known != null
+                    ? Math.min(known.restartedMillis, restartedMillis)
+                    : restartedMillis;
+            pending.put(bngId, new PendingRestart(earliest, now));
+            return earliest;
         }
     }
 
-    private void done(String gateway) {
-        synchronized (waiting) {
-            waiting.remove(gateway);
+    private void clearPending(String bngId) {
+        synchronized (pending) {
+            pending.remove(bngId);
         }
     }
 }

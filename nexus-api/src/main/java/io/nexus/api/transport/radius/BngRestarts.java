@@ -37,7 +37,7 @@ final class BngRestarts {
      * After this time a packet that carries no time is acknowledged even if a pool is unavailable. The log forgets the first
      * copy after ten minutes, and a later repetition would end live sessions.
      */
-    private static final long REPETITION_MILLIS_MAX = 300_000;
+    private static final long RETRANSMISSION_MILLIS_MAX = 300_000;
 
     private final LineLeaseService leases;
     private final InstantSource clock;
@@ -68,10 +68,12 @@ final class BngRestarts {
                     surveys.stream().flatMap(survey -> survey.bngs.stream()).collect(Collectors.toSet());
             RestartScope scope = new RestartScope(identity.bng(), known, surveys.size() == first.size());
             List<CompletableFuture<Boolean>> second = throttled(
-                    surveys, survey -> survey.pool.segment(), survey -> end(survey, scope, packet, deadlineNanos));
+                    surveys,
+                    survey -> survey.pool.segment(),
+                    survey -> endSessions(survey, scope, packet, deadlineNanos));
             CompletableFuture<Void> done = Futures.all(second).thenAcceptBoth(Futures.all(first), (a, b) -> {});
             boolean givesUp = !time.isStated()
-                    && surveys.stream().anyMatch(survey -> now - survey.restartedAtMillis > REPETITION_MILLIS_MAX);
+                    && surveys.stream().anyMatch(survey -> now - survey.restartedAtMillis > RETRANSMISSION_MILLIS_MAX);
             return givesUp ? done.exceptionally(thrown -> null) : done;
         });
     }
@@ -106,21 +108,22 @@ final class BngRestarts {
                                 time.isStated() ? time.millis() : Math.min(seen, time.millis())));
     }
 
-    private CompletableFuture<Boolean> end(Survey survey, RestartScope scope, RadiusPacket packet, long deadlineNanos) {
+    private CompletableFuture<Boolean> endSessions(
+            Survey survey, RestartScope scope, RadiusPacket packet, long deadlineNanos) {
         List<CompletableFuture<Boolean>> parts = new ArrayList<>();
         for (Bng bng : survey.bngs) {
             if (scope.includes(bng)) {
-                parts.add(endFrom(survey, bng, false, 0, deadlineNanos));
+                parts.add(endSessionsFrom(survey, bng, false, 0, deadlineNanos));
             }
         }
-        if (scope.includesUnboundLeases() && !packet.gateway().isEmpty()) {
-            parts.add(endFrom(survey, Bng.named(packet.gateway()), true, 0, deadlineNanos));
+        if (scope.includesUnboundLeases() && !packet.bngId().isEmpty()) {
+            parts.add(endSessionsFrom(survey, Bng.named(packet.bngId()), true, 0, deadlineNanos));
         }
         return Futures.all(parts).thenApply(done -> true);
     }
 
     /** Ends the sessions in chunks, so that no command delays other requests for long. */
-    private CompletableFuture<Boolean> endFrom(
+    private CompletableFuture<Boolean> endSessionsFrom(
             Survey survey, Bng bng, boolean isUnbound, long fromUnit, long deadlineNanos) {
         return leases.submit(
                         survey.pool.spec().id(),
@@ -131,7 +134,7 @@ final class BngRestarts {
                             .orElse(0L);
                     return next == 0
                             ? CompletableFuture.completedFuture(true)
-                            : endFrom(survey, bng, isUnbound, next, deadlineNanos);
+                            : endSessionsFrom(survey, bng, isUnbound, next, deadlineNanos);
                 });
     }
 

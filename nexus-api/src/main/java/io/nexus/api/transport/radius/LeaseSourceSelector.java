@@ -73,14 +73,14 @@ final class LeaseSourceSelector {
             RadiusPacket packet, Map<RadiusAttribute, LeaseSource> dynamic, String space) {
         List<LeaseSource> selected = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
-            List<String> given = packet.values("reply:" + attribute.text()).stream()
+            List<String> staticValues = packet.values("reply:" + attribute.text()).stream()
                     .filter(text -> !text.equals(ANY_ADDRESS))
                     .toList();
             LeaseSource source = dynamic.get(attribute);
-            if (given.isEmpty() && source != null) {
+            if (staticValues.isEmpty() && source != null) {
                 selected.add(source);
             }
-            given.forEach(text -> statics.source(attribute, text, space).ifPresent(selected::add));
+            staticValues.forEach(text -> statics.source(attribute, text, space).ifPresent(selected::add));
         }
         return selected;
     }
@@ -97,8 +97,8 @@ final class LeaseSourceSelector {
     }
 
     private CompletableFuture<LeaseSource> source(String id, long deadlineNanos) {
-        List<PoolView> here = pools.known(List.of(id));
-        return here.isEmpty()
+        List<PoolView> local = pools.known(List.of(id));
+        return local.isEmpty()
                 ? catalogue
                         .groups()
                         .get(id, deadlineNanos)
@@ -106,7 +106,7 @@ final class LeaseSourceSelector {
                         .exceptionallyCompose(thrown -> Problems.of(thrown).reason() == Reason.NO_SUCH_POOL
                                 ? source(id, List.of(id), deadlineNanos)
                                 : CompletableFuture.failedFuture(thrown))
-                : CompletableFuture.completedFuture(source(id, List.of(id), here.get(0)));
+                : CompletableFuture.completedFuture(source(id, List.of(id), local.get(0)));
     }
 
     private CompletableFuture<LeaseSource> source(String id, List<String> poolIds, long deadlineNanos) {

@@ -5,7 +5,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.read.StoredUnit;
-import io.nexus.api.transport.radius.RadiusReply.Given;
+import io.nexus.api.transport.radius.RadiusReply.GrantedLease;
 import io.nexus.api.transport.radius.packet.ClassAttribute;
 import io.nexus.api.transport.radius.packet.PacketIdentity;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
@@ -48,20 +48,24 @@ final class LineLogin implements LoginTransaction {
     private final long attempt;
 
     /** @param leaseSecondsMin the shortest lease that fits the ISP's own report interval */
-    record Terms(List<LeaseSource> sources, long leaseSecondsMin, boolean rejectsSecondLine) {}
+    record Policy(List<LeaseSource> sources, long leaseSecondsMin, boolean rejectsSecondLine) {}
 
     private LineLogin(
-            LineLeaseService leases, RadiusSessions sessions, RadiusPacket packet, Subscriber subscriber, Terms terms) {
+            LineLeaseService leases,
+            RadiusSessions sessions,
+            RadiusPacket packet,
+            Subscriber subscriber,
+            Policy policy) {
         this.leases = leases;
         this.sessions = sessions;
         this.packet = packet;
         this.identity = PacketIdentity.of(packet);
         this.subscriber = subscriber;
         boolean hasIpv4 =
-                terms.sources.stream().anyMatch(source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
-        this.binding = new Binding(identity.line(), terms.sources.size(), hasIpv4, terms.leaseSecondsMin, 0);
-        this.rejectsSecondLine = terms.rejectsSecondLine;
-        this.isNameShared = terms.sources.stream()
+                policy.sources.stream().anyMatch(source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
+        this.binding = new Binding(identity.line(), policy.sources.size(), hasIpv4, policy.leaseSecondsMin, 0);
+        this.rejectsSecondLine = policy.rejectsSecondLine;
+        this.isNameShared = policy.sources.stream()
                 .anyMatch(source -> subscriber.leases().stream()
                                 .filter(unit -> isIn(source, unit))
                                 .count()
@@ -72,28 +76,28 @@ final class LineLogin implements LoginTransaction {
     }
 
     static CompletableFuture<LoginTransaction> begin(
-            LineLeaseService leases, RadiusSessions sessions, RadiusPacket packet, Terms terms, long deadlineNanos) {
+            LineLeaseService leases, RadiusSessions sessions, RadiusPacket packet, Policy policy, long deadlineNanos) {
         String problem = Ids.subscriberProblem(packet.subscriber());
         if (problem != null) {
             throw Problem.field("subscriber_id", "%s", problem).exception();
         }
         return Subscriber.find(leases, packet.subscriber())
                 .thenCompose(
-                        found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), terms, deadlineNanos))
+                        found -> orReserved(leases, found, Ids.subscriber(packet.subscriber()), policy, deadlineNanos))
                 .thenApply(subscriber -> {
-                    LineLogin login = new LineLogin(leases, sessions, packet, subscriber, terms);
-                    login.requireNoLineElsewhere(terms.sources);
+                    LineLogin login = new LineLogin(leases, sessions, packet, subscriber, policy);
+                    login.requireNoLineElsewhere(policy.sources);
                     return login;
                 });
     }
 
     /** A new name is stored with its realm in lower case, unless an address is reserved for the exact spelling. */
     private static CompletableFuture<Subscriber> orReserved(
-            LineLeaseService leases, Subscriber found, String exact, Terms terms, long deadlineNanos) {
+            LineLeaseService leases, Subscriber found, String exact, Policy policy, long deadlineNanos) {
         if (!found.units().isEmpty() || found.id().equals(exact)) {
             return CompletableFuture.completedFuture(found);
         }
-        return Futures.all(terms.sources.stream()
+        return Futures.all(policy.sources.stream()
                         .flatMap(source -> source.poolIds().stream())
                         .map(poolId -> leases.hasReservation(exact, poolId, Futures.share(deadlineNanos, 4)))
                         .toList())
@@ -118,7 +122,7 @@ final class LineLogin implements LoginTransaction {
     }
 
     @Override
-    public CompletableFuture<Granted> take(LeaseSource source, long deadlineNanos) {
+    public CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos) {
         LineLeaseService.Request request = new LineLeaseService.Request(
                 source.id(), source.ip(), identity.mac(), identity.attachment(), attempt(source.leaseSeconds()));
         return leases.login(request, identities(source), deadlineNanos);
@@ -157,7 +161,7 @@ final class LineLogin implements LoginTransaction {
     }
 
     @Override
-    public CompletableFuture<?> giveBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
+    public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
         List<String> poolIds = granted == null
                 ? source.poolIds()
                 : List.of(granted.holding().allocation().poolId());
@@ -168,11 +172,11 @@ final class LineLogin implements LoginTransaction {
     }
 
     @Override
-    public CompletableFuture<String> commit(List<Given> given, long deadlineNanos) {
+    public CompletableFuture<String> commit(List<GrantedLease> granted, long deadlineNanos) {
         List<Allocation> allocations =
-                given.stream().map(lease -> lease.holding().allocation()).toList();
-        return sessions.loggedIn(packet, given, deadlineNanos)
-                .thenApply(recorded -> given.isEmpty()
+                granted.stream().map(lease -> lease.view().allocation()).toList();
+        return sessions.loggedIn(packet, granted, deadlineNanos)
+                .thenApply(recorded -> granted.isEmpty()
                         ? ""
                         : ClassAttribute.of(login, allocations).value());
     }

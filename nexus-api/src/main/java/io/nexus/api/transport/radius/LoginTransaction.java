@@ -1,20 +1,20 @@
 package io.nexus.api.transport.radius;
 
 import io.nexus.api.service.allocation.AllocationService.Granted;
-import io.nexus.api.transport.radius.RadiusReply.Given;
+import io.nexus.api.transport.radius.RadiusReply.GrantedLease;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Allocates the leases of one login, which may be in different Raft groups, and rolls them back if the login fails. */
 interface LoginTransaction {
-    CompletableFuture<Granted> take(LeaseSource source, long deadlineNanos);
+    CompletableFuture<Granted> allocate(LeaseSource source, long deadlineNanos);
 
-    /** Undoes {@link #take}. {@code granted} is null if its outcome is unknown or a rejection. */
-    CompletableFuture<?> giveBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos);
+    /** Undoes {@link #allocate}. {@code granted} is null if its outcome is unknown or a rejection. */
+    CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos);
 
     /** Records the accepted login. Returns the value of its Class attribute, or an empty string. */
-    CompletableFuture<String> commit(List<Given> given, long deadlineNanos);
+    CompletableFuture<String> commit(List<GrantedLease> granted, long deadlineNanos);
 
     /** Called after the leases of a rejected login have been rolled back. */
     default CompletableFuture<?> abort(long deadlineNanos) {

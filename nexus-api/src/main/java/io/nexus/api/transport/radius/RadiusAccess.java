@@ -8,7 +8,7 @@ import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
-import io.nexus.api.transport.radius.RadiusReply.Given;
+import io.nexus.api.transport.radius.RadiusReply.GrantedLease;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
@@ -80,24 +80,25 @@ public final class RadiusAccess {
         List<LeaseSource> sources = selected.stream()
                 .map(source -> source.lastingAtLeast(secondsMin))
                 .toList();
-        LineLogin.Terms terms = new LineLogin.Terms(sources, secondsMin, policy.rejectSecondLine());
-        return begin(packet, terms, deadlineNanos)
-                .thenCompose(login -> takeAll(login, sources, policy.admitPartial(), deadlineNanos)
-                        .thenCompose(given -> login.commit(given, deadlineNanos)
-                                .thenApply(
-                                        tag -> RadiusReply.attributes(given, isp, options.sendsClass() ? tag : ""))));
+        LineLogin.Policy linePolicy = new LineLogin.Policy(sources, secondsMin, policy.rejectSecondLine());
+        return begin(packet, linePolicy, deadlineNanos)
+                .thenCompose(login -> allocateAll(login, sources, policy.admitPartial(), deadlineNanos)
+                        .thenCompose(leases -> login.commit(leases, deadlineNanos)
+                                .thenApply(classValue ->
+                                        RadiusReply.attributes(leases, isp, options.sendsClass() ? classValue : ""))));
     }
 
-    private CompletableFuture<LoginTransaction> begin(RadiusPacket packet, LineLogin.Terms terms, long deadlineNanos) {
+    private CompletableFuture<LoginTransaction> begin(
+            RadiusPacket packet, LineLogin.Policy linePolicy, long deadlineNanos) {
         if (allocations.lineLeases().isAvailable()) {
-            return LineLogin.begin(allocations.lineLeases(), sessions, packet, terms, deadlineNanos);
+            return LineLogin.begin(allocations.lineLeases(), sessions, packet, linePolicy, deadlineNanos);
         }
         return sessions.begin(packet, deadlineNanos)
                 .thenApply(login -> new BaseLevelLogin(allocations, sessions, login));
     }
 
     /** The result of one source: exactly one of granted and problem is null. */
-    private record Taken(
+    private record SourceResult(
             LeaseSource source,
             @Nullable Granted granted,
             @Nullable Problem problem) {
@@ -111,51 +112,51 @@ public final class RadiusAccess {
         }
     }
 
-    private CompletableFuture<List<Given>> takeAll(
+    private CompletableFuture<List<GrantedLease>> allocateAll(
             LoginTransaction login, List<LeaseSource> sources, boolean admitsPartial, long deadlineNanos) {
         // A partial login needs time left to respond after a Raft group has timed out.
         long untilNanos = admitsPartial && sources.size() > 1 ? Futures.share(deadlineNanos, 2) : deadlineNanos;
         return Futures.all(sources.stream()
-                        .map(source -> login.take(source, untilNanos)
+                        .map(source -> login.allocate(source, untilNanos)
                                 .handle((granted, thrown) ->
-                                        new Taken(source, granted, thrown == null ? null : Problems.of(thrown))))
+                                        new SourceResult(source, granted, thrown == null ? null : Problems.of(thrown))))
                         .toList())
-                .thenCompose(results -> settle(login, results, admitsPartial, deadlineNanos));
+                .thenCompose(results -> acceptOrRollBack(login, results, admitsPartial, deadlineNanos));
     }
 
-    private static CompletableFuture<List<Given>> settle(
-            LoginTransaction login, List<Taken> results, boolean admitsPartial, long deadlineNanos) {
-        List<Given> given = new ArrayList<>();
-        List<Taken> failed = new ArrayList<>();
+    private static CompletableFuture<List<GrantedLease>> acceptOrRollBack(
+            LoginTransaction login, List<SourceResult> results, boolean admitsPartial, long deadlineNanos) {
+        List<GrantedLease> leases = new ArrayList<>();
+        List<SourceResult> failed = new ArrayList<>();
         Problem cause = null;
-        for (Taken taken : results) {
-            if (taken.granted != null) {
-                given.add(new Given(taken.granted.holding(), taken.source));
+        for (SourceResult result : results) {
+            if (result.granted != null) {
+                leases.add(new GrantedLease(result.granted.holding(), result.source));
             } else {
-                failed.add(taken);
-                cause = cause == null || !taken.isUnavailable() ? taken.problem : cause;
+                failed.add(result);
+                cause = cause == null || !result.isUnavailable() ? result.problem : cause;
             }
         }
         if (cause == null) {
-            return CompletableFuture.completedFuture(given);
+            return CompletableFuture.completedFuture(leases);
         }
-        if (admitsPartial && !given.isEmpty() && failed.stream().allMatch(Taken::isUnavailable)) {
-            return giveBack(login, failed).thenApply(done -> given);
+        if (admitsPartial && !leases.isEmpty() && failed.stream().allMatch(SourceResult::isUnavailable)) {
+            return rollBack(login, failed).thenApply(done -> leases);
         }
         RuntimeException rejection = cause.exception();
-        return giveBack(login, results)
+        return rollBack(login, results)
                 .thenCompose(done -> login.abort(deadlineNanos))
                 .thenCompose(done -> CompletableFuture.failedFuture(rejection));
     }
 
     /** Never fails: a lease that cannot be rolled back expires. */
-    private static CompletableFuture<Boolean> giveBack(LoginTransaction login, List<Taken> results) {
+    private static CompletableFuture<Boolean> rollBack(LoginTransaction login, List<SourceResult> results) {
         long deadlineNanos = System.nanoTime() + ROLLBACK_TIMEOUT_NANOS;
         return CompletableFuture.allOf(results.stream()
-                        .filter(taken -> taken.problem == null
-                                || StatusTable.row(taken.problem.reason()).retryable()
-                                || taken.source.poolIds().size() > 1)
-                        .map(taken -> login.giveBack(taken.source, taken.granted, deadlineNanos))
+                        .filter(result -> result.problem == null
+                                || StatusTable.row(result.problem.reason()).retryable()
+                                || result.source.poolIds().size() > 1)
+                        .map(result -> login.rollBack(result.source, result.granted, deadlineNanos))
                         .toArray(CompletableFuture[]::new))
                 .handle((done, thrown) -> thrown == null)
                 .completeOnTimeout(false, ROLLBACK_WAIT_MILLIS, TimeUnit.MILLISECONDS);

@@ -24,13 +24,13 @@ public final class RadiusAccounting {
             AllocationService allocations,
             LookupService lookups,
             PoolService pools,
-            BngReleaseService gateways,
+            BngReleaseService bngReleases,
             RadiusSessions records,
             InstantSource clock) {
         this.leases = allocations.lineLeases();
         this.sessions = new SessionAccounting(leases, lookups, pools, records);
         this.restarts = new BngRestarts(leases, clock);
-        this.baseLevel = new BaseLevelAccounting(allocations, lookups, pools, gateways, records, clock);
+        this.baseLevel = new BaseLevelAccounting(allocations, lookups, pools, bngReleases, records, clock);
     }
 
     /**
@@ -44,7 +44,7 @@ public final class RadiusAccounting {
             case "Start", "1", "Interim-Update", "Alive", "3" ->
                 tracksLines
                         ? sessions.report(packet, false, space, deadlineNanos)
-                        : baseLevel.keep(packet.requireSubscriber(), space, deadlineNanos);
+                        : baseLevel.renew(packet.requireSubscriber(), space, deadlineNanos);
             case "Stop", "2" ->
                 tracksLines
                         ? sessions.report(packet, true, space, deadlineNanos)

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RadiusLease {
     /** The lease time in pools that define none. */
-    private static final long DEFAULT_SECONDS = 86_400;
+    private static final long DEFAULT_LEASE_SECONDS = 86_400;
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -22,13 +22,13 @@ final class RadiusLease {
 
     /** The pool's lease time, but at least three of the shortest report intervals. */
     static long seconds(PoolSpec pool) {
-        long seconds = pool.defaultTtlSeconds() == 0 ? DEFAULT_SECONDS : pool.defaultTtlSeconds();
+        long seconds = pool.defaultTtlSeconds() == 0 ? DEFAULT_LEASE_SECONDS : pool.defaultTtlSeconds();
         return Math.max(seconds, RadiusReply.REPORTS_PER_LEASE * RadiusReply.REPORT_SECONDS_MIN);
     }
 
     /** The shortest lease that outlasts the report interval which the ISP sets itself; 0 if it sets none. */
     static long secondsMin(@Nullable IspSpec isp) {
-        String interval = isp == null ? "" : isp.attributes().getOrDefault(RadiusReply.INTERVAL, "");
+        String interval = isp == null ? "" : isp.attributes().getOrDefault(RadiusReply.INTERIM_INTERVAL, "");
         return interval.matches("[0-9]{1,10}")
                 ? Math.min(RadiusReply.REPORTS_PER_LEASE * Long.parseLong(interval), PoolRules.TTL_SECONDS_MAX)
                 : 0;
@@ -39,11 +39,11 @@ final class RadiusLease {
      * shortened, the BNG still reports at the interval that it got at login. The renewal then lasts long enough for one
      * such report to be lost.
      */
-    static long seconds(PoolSpec pool, Allocation had, long nowMillis) {
+    static long seconds(PoolSpec pool, Allocation lease, long nowMillis) {
         long seconds = seconds(pool);
-        boolean isLonger = had.expiresAtMillis() - had.renewedAtMillis() > seconds * MILLIS_PER_SECOND;
-        long sinceReport = (nowMillis - had.renewedAtMillis()) / MILLIS_PER_SECOND;
-        return isLonger ? Math.max(seconds, 2 * sinceReport + seconds / RadiusReply.REPORTS_PER_LEASE) : seconds;
+        boolean isLonger = lease.expiresAtMillis() - lease.renewedAtMillis() > seconds * MILLIS_PER_SECOND;
+        long secondsSinceReport = (nowMillis - lease.renewedAtMillis()) / MILLIS_PER_SECOND;
+        return isLonger ? Math.max(seconds, 2 * secondsSinceReport + seconds / RadiusReply.REPORTS_PER_LEASE) : seconds;
     }
 
     /**
@@ -61,7 +61,7 @@ final class RadiusLease {
                 .setMac(packet.mac())
                 .setIp(ip)
                 .setTtlSeconds(seconds)
-                .setGatewayId(packet.gateway())
+                .setGatewayId(packet.bngId())
                 .setCircuitId(packet.circuit())
                 .build();
     }

@@ -23,45 +23,45 @@ final class RadiusReply {
     /** The shortest Acct-Interim-Interval that RFC 2869, section 5.16, allows. */
     static final long REPORT_SECONDS_MIN = 60;
 
-    static final String INTERVAL = "Acct-Interim-Interval";
+    static final String INTERIM_INTERVAL = "Acct-Interim-Interval";
 
     private RadiusReply() {}
 
     /** A lease of the login and its source. */
-    record Given(AllocationView holding, LeaseSource source) {}
+    record GrantedLease(AllocationView view, LeaseSource source) {}
 
     /**
      * Values by attribute name. The ISP's own attributes override the others, except that its Class is sent beside ours.
      *
      * @param classValue empty for none
      */
-    static Map<String, List<String>> attributes(List<Given> all, @Nullable IspSpec isp, String classValue) {
+    static Map<String, List<String>> attributes(List<GrantedLease> leases, @Nullable IspSpec isp, String classValue) {
         Map<String, List<String>> reply = new TreeMap<>();
-        List<Prefix> servers = new ArrayList<>();
-        long shortest = Long.MAX_VALUE;
-        for (Given given : all) {
-            if (given.source.requested() == null) { // a static address is in the reply already
-                RadiusAttribute attribute = given.source.attribute();
-                Prefix prefix = given.holding.allocation().prefix();
+        List<Prefix> dnsServers = new ArrayList<>();
+        long shortestLeaseSeconds = Long.MAX_VALUE;
+        for (GrantedLease lease : leases) {
+            if (lease.source.requested() == null) { // a static address is in the reply already
+                RadiusAttribute attribute = lease.source.attribute();
+                Prefix prefix = lease.view.allocation().prefix();
                 boolean isAddress = attribute == RadiusAttribute.FRAMED_IP_ADDRESS
                         || attribute == RadiusAttribute.FRAMED_IPV6_ADDRESS;
                 reply.put(
                         attribute.text(),
                         List.of(isAddress ? prefix.address() : prefix.address() + "/" + prefix.length()));
             }
-            PoolEntry pool = given.holding.pool();
+            PoolEntry pool = lease.view.pool();
             if (pool != null) {
                 pool.spec().dns().stream()
-                        .filter(server -> !servers.contains(server))
-                        .forEach(servers::add);
+                        .filter(server -> !dnsServers.contains(server))
+                        .forEach(dnsServers::add);
             }
             // A permanent allocation needs reports too: they show that its line is still online.
-            shortest = Math.min(shortest, given.source.leaseSeconds());
+            shortestLeaseSeconds = Math.min(shortestLeaseSeconds, lease.source.leaseSeconds());
         }
-        if (shortest != Long.MAX_VALUE) {
-            reply.put(INTERVAL, List.of(Long.toString(shortest / REPORTS_PER_LEASE)));
+        if (shortestLeaseSeconds != Long.MAX_VALUE) {
+            reply.put(INTERIM_INTERVAL, List.of(Long.toString(shortestLeaseSeconds / REPORTS_PER_LEASE)));
         }
-        nameServers(reply, isp == null || isp.dns().isEmpty() ? servers : isp.dns());
+        putDnsServers(reply, isp == null || isp.dns().isEmpty() ? dnsServers : isp.dns());
         if (isp != null) {
             isp.attributes().forEach((name, value) -> reply.put(name, List.of(value)));
         }
@@ -71,9 +71,9 @@ final class RadiusReply {
         return reply;
     }
 
-    private static void nameServers(Map<String, List<String>> reply, List<Prefix> servers) {
-        List<String> ipv4 = of(Family.IPV4, servers);
-        List<String> ipv6 = of(Family.IPV6, servers);
+    private static void putDnsServers(Map<String, List<String>> reply, List<Prefix> dnsServers) {
+        List<String> ipv4 = addressesOf(Family.IPV4, dnsServers);
+        List<String> ipv6 = addressesOf(Family.IPV6, dnsServers);
         if (!ipv4.isEmpty()) {
             reply.put("MS-Primary-DNS-Server", List.of(ipv4.get(0)));
         }
@@ -85,8 +85,8 @@ final class RadiusReply {
         }
     }
 
-    private static List<String> of(Family family, List<Prefix> servers) {
-        return servers.stream()
+    private static List<String> addressesOf(Family family, List<Prefix> dnsServers) {
+        return dnsServers.stream()
                 .filter(server -> server.family() == family)
                 .map(Prefix::address)
                 .toList();

@@ -4,7 +4,7 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.record.RecordService.View;
-import io.nexus.api.transport.radius.RadiusReply.Given;
+import io.nexus.api.transport.radius.RadiusReply.GrantedLease;
 import io.nexus.api.transport.radius.StoppedSessions.Stopped;
 import io.nexus.api.transport.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.AddressText;
@@ -41,10 +41,10 @@ public final class RadiusSessions {
     private final StoppedSessions stopped = new StoppedSessions();
 
     /** The state of a reported session, compared with the subscriber's session record. */
-    enum Standing {
+    enum SessionStatus {
         LATEST,
         /** A newer session has started. */
-        FORMER,
+        SUPERSEDED,
         /** The session has ended, and no newer one has started. */
         STOPPED
     }
@@ -63,19 +63,19 @@ public final class RadiusSessions {
     }
 
     /** Returns the start time of the session that an accounting packet reports. */
-    private long beganSeconds(RadiusPacket packet) {
+    private long startSeconds(RadiusPacket packet) {
         return packet.receivedMillis(clock.millis()) / MILLIS_PER_SECOND
-                - packet.whole("Acct-Delay-Time")
-                - packet.whole("Acct-Session-Time");
+                - packet.integer("Acct-Delay-Time")
+                - packet.integer("Acct-Session-Time");
     }
 
     /**
      * A login in flight at feature level 0.
      *
-     * @param before the fields of the previous session record; empty if there was none
+     * @param previous the fields of the previous session record; empty if there was none
      * @param version the version of this login's record; empty if it could not be written
      */
-    record Login(RadiusPacket packet, Map<String, Object> before, String version) {}
+    record Login(RadiusPacket packet, Map<String, Object> previous, String version) {}
 
     /**
      * Records a login before anything is allocated. From then on the previous session is superseded, and its Stop
@@ -84,53 +84,53 @@ public final class RadiusSessions {
     CompletableFuture<Login> begin(RadiusPacket packet, long deadlineNanos) {
         return records.get(RecordKind.SESSION, packet.subscriber())
                 .handle((found, thrown) -> found == null ? Map.<String, Object>of() : found.fields())
-                .thenCompose(before -> put(packet, "accepted", "", nowSeconds(), "", deadlineNanos)
-                        .thenApply(version -> new Login(packet, before, version)));
+                .thenCompose(previous -> put(packet, "accepted", "", nowSeconds(), "", deadlineNanos)
+                        .thenApply(version -> new Login(packet, previous, version)));
     }
 
     /** Adds the allocated address to the record of an accepted login. */
-    CompletableFuture<Void> accepted(Login login, List<Given> given, long deadlineNanos) {
-        if (login.version.isEmpty() || given.isEmpty()) {
+    CompletableFuture<Void> accepted(Login login, List<GrantedLease> granted, long deadlineNanos) {
+        if (login.version.isEmpty() || granted.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        String ip = given.get(0).holding().allocation().prefix().address();
+        String ip = granted.get(0).view().allocation().prefix().address();
         return put(login.packet, "accepted", ip, nowSeconds(), login.version, deadlineNanos)
                 .thenAccept(version -> {});
     }
 
     /** Restores the previous session record after a rejected login, unless a newer login has replaced the record. */
-    CompletableFuture<Void> refused(Login login, long deadlineNanos) {
+    CompletableFuture<Void> rejected(Login login, long deadlineNanos) {
         String subscriber = login.packet.subscriber();
         if (login.version.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return orMissing(
-                login.before.isEmpty()
+        return ignoreFailure(
+                login.previous.isEmpty()
                         ? records.delete(RecordKind.SESSION, subscriber, login.version, deadlineNanos)
-                        : records.put(RecordKind.SESSION, subscriber, login.before, login.version, deadlineNanos));
+                        : records.put(RecordKind.SESSION, subscriber, login.previous, login.version, deadlineNanos));
     }
 
     /** Records a login whose leases the Raft log tracks. */
-    CompletableFuture<Void> loggedIn(RadiusPacket packet, List<Given> given, long deadlineNanos) {
-        String ip = given.isEmpty()
+    CompletableFuture<Void> loggedIn(RadiusPacket packet, List<GrantedLease> granted, long deadlineNanos) {
+        String ip = granted.isEmpty()
                 ? ""
-                : given.get(0).holding().allocation().prefix().address();
+                : granted.get(0).view().allocation().prefix().address();
         return put(packet, "accepted", ip, nowSeconds(), "", deadlineNanos).thenAccept(version -> {});
     }
 
     /** Records the end of a line's last session. */
     CompletableFuture<Void> loggedOut(RadiusPacket stop, long deadlineNanos) {
-        return orMissing(end(stop, "", 1, deadlineNanos));
+        return ignoreFailure(writeStopped(stop, "", 1, deadlineNanos));
     }
 
     /** True if the subscriber's record shows a live session with another id. */
-    CompletableFuture<Boolean> showsAnother(RadiusPacket report) {
-        return recorded(report)
+    CompletableFuture<Boolean> showsOtherSession(RadiusPacket report) {
+        return readRecord(report)
                 .thenApply(found -> found.filter(view -> !isStopped(view))
-                        .filter(view -> areNamed(view, report)
+                        .filter(view -> bothHaveSessionIds(view, report)
                                 ? !report.text("Acct-Session-Id")
                                         .equals(view.fields().get("session_id"))
-                                : hasBegunBefore(view, report))
+                                : startedBeforeRecord(view, report))
                         .isPresent());
     }
 
@@ -140,7 +140,7 @@ public final class RadiusSessions {
         if (parent.isEmpty()) {
             return reported(packet, deadlineNanos);
         }
-        return recorded(packet)
+        return readRecord(packet)
                 .thenCompose(found -> found.filter(view -> !isStopped(view)
                                         && parent.equals(view.fields().get("session_id")))
                                 .isPresent()
@@ -150,7 +150,7 @@ public final class RadiusSessions {
 
     /** Records that the BNG has reported the session as active. */
     CompletableFuture<Void> reported(RadiusPacket packet, long deadlineNanos) {
-        return put(packet, "active", ip(packet), beganSeconds(packet), "", deadlineNanos)
+        return put(packet, "active", ip(packet), startSeconds(packet), "", deadlineNanos)
                 .thenAccept(version -> {});
     }
 
@@ -160,23 +160,23 @@ public final class RadiusSessions {
 
     /** Returns the subscriber's addresses from the packet or, if it has none, from the session record. */
     CompletableFuture<List<Prefix>> addresses(RadiusPacket packet) {
-        List<Prefix> told = packet.addresses();
-        return told.isEmpty()
-                ? recorded(packet)
+        List<Prefix> reported = packet.addresses();
+        return reported.isEmpty()
+                ? readRecord(packet)
                         .thenApply(found -> found.map(RadiusSessions::address).stream()
                                 .filter(Parsed::isOk)
                                 .map(Parsed::get)
                                 .toList())
-                : CompletableFuture.completedFuture(told);
+                : CompletableFuture.completedFuture(reported);
     }
 
-    private static Parsed<Prefix> address(View recorded) {
+    private static Parsed<Prefix> address(View stored) {
         return AddressText.parseAddressOrPrefix(
-                recorded.fields().getOrDefault("ip", "").toString());
+                stored.fields().getOrDefault("ip", "").toString());
     }
 
     /** Returns the session record, or nothing if it is missing or cannot be read. */
-    private CompletableFuture<Optional<View>> recorded(RadiusPacket packet) {
+    private CompletableFuture<Optional<View>> readRecord(RadiusPacket packet) {
         return records.get(RecordKind.SESSION, packet.subscriber())
                 .handle((found, thrown) -> Optional.ofNullable(found));
     }
@@ -185,7 +185,7 @@ public final class RadiusSessions {
     private CompletableFuture<String> put(
             RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
         return write(packet, state, ip, startedSeconds, ifMatch, deadlineNanos).handle((version, thrown) -> {
-            noteMissing(thrown);
+            logFailure(thrown);
             return version == null ? "" : version;
         });
     }
@@ -195,7 +195,7 @@ public final class RadiusSessions {
             RadiusPacket packet, String state, String ip, long startedSeconds, String ifMatch, long deadlineNanos) {
         Map<String, Object> fields = new HashMap<>(Map.of(
                 "session_id", packet.text("Acct-Session-Id"),
-                "bng_id", packet.gateway(),
+                "bng_id", packet.bngId(),
                 "nas_port", packet.text("NAS-Port"),
                 "circuit_id", packet.circuit(),
                 "mac", packet.mac(),
@@ -223,13 +223,13 @@ public final class RadiusSessions {
         return records.get(RecordKind.SESSION, stop.subscriber())
                 .handle((found, thrown) -> {
                     if (found != null) {
-                        return isOver(found, stop)
+                        return isSuperseded(found, stop)
                                 ? CompletableFuture.completedFuture(false)
-                                : end(stop, found.version().text(), attempts, deadlineNanos);
+                                : writeStopped(stop, found.version().text(), attempts, deadlineNanos);
                     }
                     return switch (Problems.of(thrown).reason()) {
-                        case NO_SUCH_RECORD -> end(stop, RecordService.NONE, attempts, deadlineNanos);
-                        case NODE_STARTING -> end(stop, "", attempts, deadlineNanos);
+                        case NO_SUCH_RECORD -> writeStopped(stop, RecordService.NONE, attempts, deadlineNanos);
+                        case NODE_STARTING -> writeStopped(stop, "", attempts, deadlineNanos);
                         default -> CompletableFuture.<Boolean>failedFuture(thrown); // the BNG retransmits the Stop
                     };
                 })
@@ -239,17 +239,18 @@ public final class RadiusSessions {
     /**
      * Writes the stopped state.
      *
-     * @param before the version of the record to replace
+     * @param previous the version of the record to replace
      */
-    private CompletableFuture<Boolean> end(RadiusPacket stop, String before, int attempts, long deadlineNanos) {
-        return write(stop, STOPPED, ip(stop), beganSeconds(stop), before, deadlineNanos)
+    private CompletableFuture<Boolean> writeStopped(
+            RadiusPacket stop, String previous, int attempts, long deadlineNanos) {
+        return write(stop, STOPPED, ip(stop), startSeconds(stop), previous, deadlineNanos)
                 .thenApply(version -> {
-                    forgetOld(new Stopped(stop.subscriber(), version, clock.millis()), deadlineNanos);
+                    deleteExpiredRecords(new Stopped(stop.subscriber(), version, clock.millis()), deadlineNanos);
                     return true;
                 })
                 .exceptionallyCompose(thrown -> {
                     if (Problems.of(thrown).reason() != Reason.VERSION_MISMATCH) {
-                        noteMissing(thrown);
+                        logFailure(thrown);
                         return CompletableFuture.completedFuture(true);
                     }
                     // The subscriber may just have logged in again, and the address then belongs to the new session.
@@ -259,62 +260,66 @@ public final class RadiusSessions {
                 });
     }
 
-    private void forgetOld(Stopped latest, long deadlineNanos) {
+    private void deleteExpiredRecords(Stopped latest, long deadlineNanos) {
         for (Stopped old : stopped.add(latest)) {
-            orMissing(records.delete(RecordKind.SESSION, old.subscriber(), old.version(), deadlineNanos));
+            ignoreFailure(records.delete(RecordKind.SESSION, old.subscriber(), old.version(), deadlineNanos));
         }
     }
 
-    private boolean isOver(View recorded, RadiusPacket stop) {
-        return !isStopped(recorded)
-                && (areNamed(recorded, stop) ? !isOf(recorded, stop) : hasBegunBefore(recorded, stop));
+    private boolean isSuperseded(View stored, RadiusPacket stop) {
+        return !isStopped(stored)
+                && (bothHaveSessionIds(stored, stop)
+                        ? !isSameSession(stored, stop)
+                        : startedBeforeRecord(stored, stop));
     }
 
     /**
      * Classifies the session of a Start or Interim-Update. A different session id alone does not make it superseded,
      * because this may be the first report of the latest session.
      */
-    CompletableFuture<Standing> standing(RadiusPacket report) {
-        return recorded(report)
-                .thenApply(found -> found.map(view -> standing(view, report)).orElse(Standing.LATEST));
+    CompletableFuture<SessionStatus> status(RadiusPacket report) {
+        return readRecord(report)
+                .thenApply(found -> found.map(view -> status(view, report)).orElse(SessionStatus.LATEST));
     }
 
-    private Standing standing(View recorded, RadiusPacket report) {
-        if (isStopped(recorded)) {
-            return isOf(recorded, report) ? Standing.STOPPED : Standing.LATEST;
+    private SessionStatus status(View stored, RadiusPacket report) {
+        if (isStopped(stored)) {
+            return isSameSession(stored, report) ? SessionStatus.STOPPED : SessionStatus.LATEST;
         }
-        return !isOf(recorded, report) && hasBegunBefore(recorded, report) ? Standing.FORMER : Standing.LATEST;
+        return !isSameSession(stored, report) && startedBeforeRecord(stored, report)
+                ? SessionStatus.SUPERSEDED
+                : SessionStatus.LATEST;
     }
 
-    private static boolean isStopped(View recorded) {
-        return STOPPED.equals(recorded.fields().get("state"));
+    private static boolean isStopped(View stored) {
+        return STOPPED.equals(stored.fields().get("state"));
     }
 
-    private static boolean areNamed(View recorded, RadiusPacket packet) {
+    private static boolean bothHaveSessionIds(View stored, RadiusPacket packet) {
         return !packet.text("Acct-Session-Id").isEmpty()
-                && !recorded.fields().getOrDefault("session_id", "").equals("");
+                && !stored.fields().getOrDefault("session_id", "").equals("");
     }
 
     /** A session id is unique only within its BNG. */
-    private static boolean isOf(View recorded, RadiusPacket packet) {
-        return areNamed(recorded, packet)
-                && packet.text("Acct-Session-Id").equals(recorded.fields().get("session_id"))
-                && packet.gateway().equals(recorded.fields().getOrDefault("bng_id", ""));
+    private static boolean isSameSession(View stored, RadiusPacket packet) {
+        return bothHaveSessionIds(stored, packet)
+                && packet.text("Acct-Session-Id").equals(stored.fields().get("session_id"))
+                && packet.bngId().equals(stored.fields().getOrDefault("bng_id", ""));
     }
 
-    private boolean hasBegunBefore(View recorded, RadiusPacket packet) {
-        long started = (Long) recorded.fields().getOrDefault("started_at", 0L);
-        return beganSeconds(packet) + SLACK_SECONDS < started;
+    private boolean startedBeforeRecord(View stored, RadiusPacket packet) {
+        long started = (Long) stored.fields().getOrDefault("started_at", 0L);
+        return startSeconds(packet) + SLACK_SECONDS < started;
     }
 
-    private static CompletableFuture<Void> orMissing(CompletableFuture<?> write) {
+    private static CompletableFuture<Void> ignoreFailure(CompletableFuture<?> write) {
         return write.handle((done, thrown) -> {
-            noteMissing(thrown);
+            logFailure(thrown);
             return null;
         });
     }
 
-    private static void noteMissing(@Nullable Throwable thrown) {
+    private static void logFailure(@Nullable Throwable thrown) {
         if (thrown != null) {
             LOG.atDebug().addKeyValue("reason", Problems.of(thrown).reason()).log("Could not update a session record");
         }

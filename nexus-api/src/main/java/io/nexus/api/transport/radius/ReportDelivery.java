@@ -50,7 +50,7 @@ final class ReportDelivery {
     private final Packet packet;
     private final long deadlineNanos;
     private final Map<String, List<Prefix>> namedByPool = new LinkedHashMap<>();
-    private final Map<Integer, Long> taggedByInstance = new HashMap<>();
+    private final Map<Integer, Long> classUnitByInstance = new HashMap<>();
     private final Map<String, CompletableFuture<Reported>> sent = new LinkedHashMap<>();
 
     /** A pool that the packet names remembers the Stop of its session, or failed to say. */
@@ -59,7 +59,7 @@ final class ReportDelivery {
     record Packet(
             SessionReport report,
             ReportedAddresses addresses,
-            ClassAttribute tag,
+            ClassAttribute classAttribute,
             long delaySeconds,
             long sessionSeconds) {}
 
@@ -74,9 +74,9 @@ final class ReportDelivery {
 
     /** Fails if any pool could not be reached, after all the others have the report. */
     CompletableFuture<List<Reported>> deliver(Subscriber subscriber, String space) {
-        List<String> tagged = locate(subscriber, space);
+        List<String> classPoolIds = locate(subscriber, space);
         namedByPool.keySet().forEach(poolId -> send(poolId, packet.report));
-        tagged.forEach(poolId -> send(poolId, packet.report));
+        classPoolIds.forEach(poolId -> send(poolId, packet.report));
         return matches()
                 .thenCompose(anchors -> holder(subscriber, anchors).thenCompose(holder -> {
                     mayBeLate = sent.values().stream()
@@ -101,16 +101,16 @@ final class ReportDelivery {
      */
     private List<String> locate(Subscriber subscriber, String space) {
         Map<Prefix, String> known = new LinkedHashMap<>();
-        for (ClassAttribute.Lease lease : packet.tag.leases()) {
+        for (ClassAttribute.Lease lease : packet.classAttribute.leases()) {
             PoolEntry pool = leases.directory().byInstance(lease.instance());
             if (pool != null && lease.unit() < AddressPlan.of(pool.spec()).unitCount()) {
-                taggedByInstance.put(lease.instance(), lease.unit());
+                classUnitByInstance.put(lease.instance(), lease.unit());
                 known.put(
                         AddressPlan.prefix(pool.spec(), lease.unit()),
                         pool.spec().id());
             }
         }
-        List<String> tagged = List.copyOf(known.values());
+        List<String> classPoolIds = List.copyOf(known.values());
         for (StoredUnit unit : subscriber.units()) {
             if (space.isEmpty() || space.equals(unit.pool().spec().space())) {
                 known.putIfAbsent(unit.prefix(), unit.pool().spec().id());
@@ -124,7 +124,7 @@ final class ReportDelivery {
             poolId.ifPresent(id ->
                     namedByPool.computeIfAbsent(id, key -> new ArrayList<>()).add(entry.prefix()));
         }
-        return tagged;
+        return classPoolIds;
     }
 
     private CompletableFuture<Subscriber> holder(Subscriber reported, List<LeaseMatch> anchors) {
@@ -176,8 +176,8 @@ final class ReportDelivery {
         }
         SessionReport report = anchor == null ? packet.report : resolved(anchor);
         return lookups.bySubscriber(report.subscriber(), null, LINEARIZABLE, Futures.share(deadlineNanos, 4))
-                .thenAccept(answer -> answer.holdings()
-                        .forEach(holding -> send(holding.allocation().poolId(), report)))
+                .thenAccept(answer ->
+                        answer.holdings().forEach(view -> send(view.allocation().poolId(), report)))
                 .exceptionally(thrown -> null);
     }
 
@@ -186,11 +186,11 @@ final class ReportDelivery {
                 anchor.subscriber(), anchor.binding().line(), anchor.login(), anchor.isFirstReport());
     }
 
-    private void send(String poolId, SessionReport given) {
+    private void send(String poolId, SessionReport original) {
         if (sent.containsKey(poolId)) {
             return;
         }
-        SessionReport report = mayBeLate ? given.continued() : given;
+        SessionReport report = mayBeLate ? original.continued() : original;
         List<Prefix> named = namedByPool.getOrDefault(poolId, List.of());
         sent.put(
                 poolId,
@@ -208,7 +208,7 @@ final class ReportDelivery {
                 pool.instance(),
                 report,
                 named,
-                taggedByInstance.getOrDefault(pool.instance(), Report.NO_UNIT),
+                classUnitByInstance.getOrDefault(pool.instance(), Report.NO_UNIT),
                 named.isEmpty() && packet.addresses.namesKindOf(pool.spec()),
                 packet.delaySeconds > leaseSeconds,
                 leaseSeconds);

@@ -44,11 +44,13 @@ final class SessionAccounting {
 
     CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, long deadlineNanos) {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
-        ClassAttribute tag = ClassAttribute.in(packet);
+        ClassAttribute classAttribute = ClassAttribute.in(packet);
         PacketIdentity identity = PacketIdentity.of(packet);
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
-        if (nameProblem != null && addresses.entries().isEmpty() && tag.leases().isEmpty()) {
+        if (nameProblem != null
+                && addresses.entries().isEmpty()
+                && classAttribute.leases().isEmpty()) {
             packet.requireSubscriber();
             throw Problem.field("subscriber_id", "%s", nameProblem).exception();
         }
@@ -56,15 +58,19 @@ final class SessionAccounting {
                 ? Subscriber.find(leases, packet.subscriber())
                 : CompletableFuture.completedFuture(Subscriber.UNNAMED);
         CompletableFuture<Boolean> recorded =
-                isNamed ? records.showsAnother(packet) : CompletableFuture.completedFuture(false);
-        return found.thenCompose(subscriber -> recorded.thenCompose(showsAnother -> {
-            Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsAnother);
-            SessionReport report = report(packet, identity, flags, subscriber, tag);
+                isNamed ? records.showsOtherSession(packet) : CompletableFuture.completedFuture(false);
+        return found.thenCompose(subscriber -> recorded.thenCompose(showsOtherSession -> {
+            Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsOtherSession);
+            SessionReport report = report(packet, identity, flags, subscriber, classAttribute);
             ReportDelivery.Packet delivered = new ReportDelivery.Packet(
-                    report, addresses, tag, seconds(packet, "Acct-Delay-Time"), seconds(packet, "Acct-Session-Time"));
+                    report,
+                    addresses,
+                    classAttribute,
+                    seconds(packet, "Acct-Delay-Time"),
+                    seconds(packet, "Acct-Session-Time"));
             return new ReportDelivery(leases, lookups, pools, delivered, deadlineNanos)
                     .deliver(subscriber, space)
-                    .thenCompose(outcomes -> finish(packet, report, outcomes, showsAnother, deadlineNanos));
+                    .thenCompose(outcomes -> finish(packet, report, outcomes, showsOtherSession, deadlineNanos));
         }));
     }
 
@@ -73,7 +79,7 @@ final class SessionAccounting {
             boolean isStop,
             ReportedAddresses addresses,
             Subscriber subscriber,
-            boolean showsAnother) {
+            boolean showsOtherSession) {
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
         if (isStop) {
             flags.add(Flag.STOP);
@@ -84,7 +90,7 @@ final class SessionAccounting {
         if (addresses.isOnlyIpv6()) {
             flags.add(Flag.ONLY_IPV6);
         }
-        if (showsAnother
+        if (showsOtherSession
                 || (addresses.isOnlyIpv6() && subscriber.leases().stream().anyMatch(SessionAccounting::isIpv4))) {
             flags.add(Flag.HAS_SIBLINGS);
         }
@@ -92,9 +98,13 @@ final class SessionAccounting {
     }
 
     private SessionReport report(
-            RadiusPacket packet, PacketIdentity identity, Set<Flag> flags, Subscriber subscriber, ClassAttribute tag) {
+            RadiusPacket packet,
+            PacketIdentity identity,
+            Set<Flag> flags,
+            Subscriber subscriber,
+            ClassAttribute classAttribute) {
         long ageSeconds = seconds(packet, "Acct-Delay-Time") + seconds(packet, "Acct-Session-Time");
-        long began = packet.receivedMillis(records.nowMillis()) - ageSeconds * MILLIS_PER_SECOND;
+        long startMillis = packet.receivedMillis(records.nowMillis()) - ageSeconds * MILLIS_PER_SECOND;
         String sessionId = identity.sessionId();
         return new SessionReport(
                 flags,
@@ -104,9 +114,9 @@ final class SessionAccounting {
                 identity.attachment(),
                 sessionId,
                 PacketIdentity.sessionId(packet.parentSessionId()),
-                tag.login(),
-                (int) Math.min(packet.whole("Acct-Link-Count"), Integer.MAX_VALUE),
-                Math.max(0, began),
+                classAttribute.login(),
+                (int) Math.min(packet.integer("Acct-Link-Count"), Integer.MAX_VALUE),
+                Math.max(0, startMillis),
                 sessionId.isEmpty() ? 0 : identity.hashAtBng(sessionId, packet.subscriber(), identity.mac()));
     }
 
@@ -115,7 +125,7 @@ final class SessionAccounting {
             RadiusPacket packet,
             SessionReport report,
             List<Outcome.Reported> outcomes,
-            boolean showsAnother,
+            boolean showsOtherSession,
             long deadlineNanos) {
         for (Outcome.Reported outcome : outcomes) {
             Outcome.Rejected refusal = outcome.refusal();
@@ -131,20 +141,20 @@ final class SessionAccounting {
         }
         RadiusPacket recorded = holder.equals(report.subscriber())
                 ? packet
-                : new RadiusPacket(packet.attributes(), holder, packet.gateway(), packet.receivedSeconds());
+                : new RadiusPacket(packet.attributes(), holder, packet.bngId(), packet.receivedSeconds());
         if (!report.is(Flag.STOP)) {
             return report.is(Flag.SERVICE)
                     ? CompletableFuture.completedFuture(null)
                     : records.reportedUnlessParentIsShown(recorded, deadlineNanos);
         }
         boolean isOffline = matches.isEmpty()
-                ? !showsAnother && !report.is(Flag.SERVICE)
+                ? !showsOtherSession && !report.is(Flag.SERVICE)
                 : matches.stream().noneMatch(LeaseMatch::isInUse);
         return isOffline ? records.loggedOut(recorded, deadlineNanos) : CompletableFuture.completedFuture(null);
     }
 
     private static long seconds(RadiusPacket packet, String attribute) {
-        return Math.min(packet.whole(attribute), INTEGER_MAX);
+        return Math.min(packet.integer(attribute), INTEGER_MAX);
     }
 
     private static boolean isIpv4(StoredUnit unit) {

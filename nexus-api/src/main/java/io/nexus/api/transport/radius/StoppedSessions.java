@@ -12,13 +12,13 @@ import java.util.List;
  */
 final class StoppedSessions {
     /** A BNG may retransmit a report for minutes. */
-    private static final long KEPT_MILLIS = 600_000;
+    private static final long RETENTION_MILLIS = 600_000;
     /** Beyond this number, the oldest record is deleted early. */
-    private static final int KEPT_MAX = 32_768;
+    private static final int SESSIONS_MAX = 32_768;
     /** Spreads out the deletions after many sessions have stopped at once. */
-    private static final int DUE_MAX = 2;
+    private static final int DELETIONS_PER_STOP_MAX = 2;
 
-    private final Deque<Stopped> kept = new ArrayDeque<>(); // oldest first; guarded by this
+    private final Deque<Stopped> sessions = new ArrayDeque<>(); // oldest first; guarded by this
 
     /**
      * A stopped session.
@@ -29,15 +29,15 @@ final class StoppedSessions {
 
     /** Adds a stopped session and returns the sessions whose records can be deleted now. */
     synchronized List<Stopped> add(Stopped latest) {
-        kept.addLast(latest);
+        sessions.addLast(latest);
         List<Stopped> due = new ArrayList<>();
-        while (due.size() < DUE_MAX && isDue(kept.getFirst(), latest.atMillis)) {
-            due.add(kept.removeFirst());
+        while (due.size() < DELETIONS_PER_STOP_MAX && isDue(sessions.getFirst(), latest.atMillis)) {
+            due.add(sessions.removeFirst());
         }
         return due;
     }
 
     private boolean isDue(Stopped oldest, long nowMillis) {
-        return kept.size() > KEPT_MAX || nowMillis - oldest.atMillis > KEPT_MILLIS;
+        return sessions.size() > SESSIONS_MAX || nowMillis - oldest.atMillis > RETENTION_MILLIS;
     }
 }

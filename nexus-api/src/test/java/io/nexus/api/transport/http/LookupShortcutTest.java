@@ -39,7 +39,7 @@ class LookupShortcutTest {
         assertThat(withoutAge(quick)).isEqualTo(withoutAge(routed));
         assertThat(quick.response().headers().map().keySet())
                 .isEqualTo(routed.response().headers().map().keySet());
-        assertThat(quick.header(Exchange.POSITION)).isEqualTo(routed.header(Exchange.POSITION));
+        assertThat(quick.header(Exchange.POSITION_HEADER)).isEqualTo(routed.header(Exchange.POSITION_HEADER));
         assertThat(counted("200")).isEqualTo(2);
     }
 

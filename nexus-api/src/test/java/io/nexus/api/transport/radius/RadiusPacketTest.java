@@ -52,7 +52,7 @@ class RadiusPacketTest {
 
         assertThat(packet.subscriber()).isEqualTo("büro€@Köln.example");
         assertThat(packet.realm()).isEqualTo("köln.example");
-        assertThat(packet.gateway()).isEqualTo("Köln-1");
+        assertThat(packet.bngId()).isEqualTo("Köln-1");
         assertThat(packet.circuit()).isEqualTo("Süd 1/2");
         assertThat(packet.values("Class")).containsExactly("0x6e7800");
     }
@@ -168,7 +168,7 @@ class RadiusPacketTest {
                 "Packet-Src-IP-Address", "2001:db8:0:0:0:0:0:2");
         RadiusPacket unspecified = packet("NAS-IP-Address", "0.0.0.0", "NAS-IPv6-Address", "::");
 
-        assertThat(List.of(packet.nasName(), packet.gateway(), packet.nasIpv4(), packet.nasIpv6(), packet.source()))
+        assertThat(List.of(packet.nasName(), packet.bngId(), packet.nasIpv4(), packet.nasIpv6(), packet.source()))
                 .containsExactly(name, "192.0.2.1", "192.0.2.1", "2001:db8::1", "2001:db8::2");
         assertThat(unspecified.nasIpv4() + unspecified.nasIpv6() + unspecified.source())
                 .isEmpty();

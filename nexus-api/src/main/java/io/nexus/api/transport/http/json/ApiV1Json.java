@@ -31,7 +31,7 @@ public final class ApiV1Json {
     private static final HexFormat MAC = HexFormat.ofDelimiter(":");
     private static final HexFormat DUID = HexFormat.of();
     /** The read-only fields of a pool. */
-    public static final Set<String> POOL_STATE = Set.of(
+    public static final Set<String> READ_ONLY_POOL_FIELDS = Set.of(
             "instance",
             "segment",
             "node_id",
@@ -50,27 +50,27 @@ public final class ApiV1Json {
     /**
      * Returns the allocation with the {@code node_id} of its leader.
      *
-     * @param owner returns the leader of a pool's segment, or null while it is unknown
+     * @param leaderOf returns the leader of a pool's segment, or null while it is unknown
      */
-    public static ObjectNode allocation(AllocationView holding, Function<PoolEntry, @Nullable String> owner) {
-        ObjectNode json = allocation(holding);
-        String node = holding.pool() == null ? null : owner.apply(holding.pool());
+    public static ObjectNode allocation(AllocationView view, Function<PoolEntry, @Nullable String> leaderOf) {
+        ObjectNode json = allocation(view);
+        String node = view.pool() == null ? null : leaderOf.apply(view.pool());
         return node == null ? json : json.put("node_id", node);
     }
 
-    public static ObjectNode allocation(AllocationView holding) {
-        Allocation allocation = holding.allocation();
+    public static ObjectNode allocation(AllocationView view) {
+        Allocation allocation = view.allocation();
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("pool_id", allocation.poolId())
-                .put("subscriber_id", holding.subscriber())
+                .put("subscriber_id", view.subscriber())
                 .put("ip", allocation.prefix().address())
                 .put("prefix", allocation.prefix().length())
                 .put("timestamp", time(allocation.allocatedAtMillis()))
                 .put("alloc_type", allocation.type().name().toLowerCase(Locale.ROOT))
                 .put("epoch", allocation.causalLength());
-        if (!holding.otherStoredSubscriber().isEmpty()) {
-            json.put("stored_subscriber_id", holding.otherStoredSubscriber());
+        if (!view.otherStoredSubscriber().isEmpty()) {
+            json.put("stored_subscriber_id", view.otherStoredSubscriber());
         }
         if (allocation.stage().isOffer()) {
             json.put("state", "offered");
@@ -89,9 +89,9 @@ public final class ApiV1Json {
         }
         putAttachment(json, allocation.attachment());
         json.put("space", allocation.space());
-        PoolEntry pool = holding.pool();
+        PoolEntry pool = view.pool();
         if (pool != null) {
-            gatewayAndDns(json, pool.spec());
+            putGatewayAndDns(json, pool.spec());
         }
         return json;
     }
@@ -108,19 +108,19 @@ public final class ApiV1Json {
     /**
      * Returns an object with the {@code as_of} field.
      *
-     * @param staleness in milliseconds, or -1 if unknown
+     * @param stalenessMillis in milliseconds, or -1 if unknown
      */
-    public static ObjectNode asOf(long staleness, String position) {
+    public static ObjectNode asOf(long stalenessMillis, String position) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.putObject("as_of").put("staleness_ms", staleness).put("position", position);
+        json.putObject("as_of").put("staleness_ms", stalenessMillis).put("position", position);
         return json;
     }
 
-    public static ObjectNode allocations(List<AllocationView> holdings, Function<PoolEntry, @Nullable String> owner) {
+    public static ObjectNode allocations(List<AllocationView> views, Function<PoolEntry, @Nullable String> leaderOf) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ArrayNode list = json.putArray("allocations");
-        holdings.forEach(holding -> list.add(allocation(holding, owner)));
-        return json.put("count", holdings.size());
+        views.forEach(view -> list.add(allocation(view, leaderOf)));
+        return json.put("count", views.size());
     }
 
     public static ObjectNode pool(PoolView view) {
@@ -152,23 +152,23 @@ public final class ApiV1Json {
         if (range != null) {
             json.put("range", range.staying().firstToLast());
         }
-        long last = view.lastEndMillis();
-        if (last == ShrinkLeaseTracker.NEVER) {
+        long lastExpiryMillis = view.lastEndMillis();
+        if (lastExpiryMillis == ShrinkLeaseTracker.NEVER) {
             return json.put("permanent", true);
         }
-        return last == ShrinkLeaseTracker.UNKNOWN ? json : json.put("last_ends_at", time(last));
+        return lastExpiryMillis == ShrinkLeaseTracker.UNKNOWN ? json : json.put("last_ends_at", time(lastExpiryMillis));
     }
 
     private static ObjectNode forecast(PoolForecast forecast) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("observed_seconds", forecast.observedSeconds());
         if (forecast.isKnown()) {
-            json.put("net_per_hour_1h", tenths(forecast.perHourNow()))
-                    .put("net_per_hour_24h", tenths(forecast.perHourDay()));
+            json.put("net_per_hour_1h", roundToTenths(forecast.perHourNow()))
+                    .put("net_per_hour_24h", roundToTenths(forecast.perHourDay()));
         }
         return forecast.secondsToFull() < 0 ? json : json.put("full_in_seconds", forecast.secondsToFull());
     }
 
-    private static double tenths(double rate) {
+    private static double roundToTenths(double rate) {
         return Math.rint(rate * 10) / 10;
     }
 
@@ -181,7 +181,7 @@ public final class ApiV1Json {
                 .put("cidr", spec.subnet().toString())
                 .put("prefix", spec.unitLength());
         putOptions(json, spec.options());
-        gatewayAndDns(json, spec);
+        putGatewayAndDns(json, spec);
         if (!spec.exclusions().isEmpty()) {
             ArrayNode exclusions = json.putArray("exclusions");
             spec.exclusions().forEach(range -> exclusions.add(range.toString()));
@@ -197,7 +197,7 @@ public final class ApiV1Json {
         if (spec.isLone()) {
             json.put("replicas", spec.replicas());
         }
-        putTerms(json, spec.terms());
+        putLeasePolicy(json, spec.terms());
         return json.put("instance", entry.instance()).put("segment", entry.segment());
     }
 
@@ -213,7 +213,7 @@ public final class ApiV1Json {
         }
     }
 
-    private static void putTerms(ObjectNode json, PoolTerms terms) {
+    private static void putLeasePolicy(ObjectNode json, PoolTerms terms) {
         json.put("policy", terms.policy().name().toLowerCase(Locale.ROOT))
                 .put("hold_policy", terms.holdPolicy().name().toLowerCase(Locale.ROOT))
                 .put("hold_seconds", terms.holdSeconds())
@@ -237,7 +237,7 @@ public final class ApiV1Json {
         return json.put("count", views.size());
     }
 
-    private static void gatewayAndDns(ObjectNode json, PoolSpec spec) {
+    private static void putGatewayAndDns(ObjectNode json, PoolSpec spec) {
         Prefix gateway = spec.gateway();
         if (gateway != null) {
             json.put("gateway", gateway.address());

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives typed access to the JSON object in a request body. Values are never coerced, so a client's mistake causes an
  * error. A null field counts as missing. Fields that the route does not read are ignored unless it calls
- * {@link #refuseOthers}. Every error is a {@code ProblemException} that names the field. Not thread-safe.
+ * {@link #rejectUnknownFields}. Every error is a {@code ProblemException} that names the field. Not thread-safe.
  */
 public final class JsonFields {
     private static final int DEPTH_MAX = 32;
@@ -31,7 +31,7 @@ public final class JsonFields {
      * Aliases between the {@code /api/v1} names and the gRPC names. If an alias of the lease time were ignored like any
      * unknown field, the lease would silently become permanent.
      */
-    private static final Map<String, List<String>> OTHER_NAMES = Map.of(
+    private static final Map<String, List<String>> ALIASES = Map.of(
             "ttl", List.of("ttl_seconds", "default_ttl_seconds"),
             "ttl_seconds", List.of("ttl"),
             "prefix", List.of("prefix_length"),
@@ -48,15 +48,15 @@ public final class JsonFields {
             .build();
 
     /** Accepts duplicate field names and keeps the last value. */
-    private static final JsonMapper REPEATING = MAPPER.rebuild()
+    private static final JsonMapper DUPLICATES_MAPPER = MAPPER.rebuild()
             .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
     /** A suggestion for an unknown field must share at least this many characters with it. */
-    private static final int ALIKE_MIN = 3;
+    private static final int SIMILAR_CHARS_MIN = 3;
 
     private final JsonNode object;
-    private final Set<String> asked = new TreeSet<>();
+    private final Set<String> knownFields = new TreeSet<>();
 
     private JsonFields(JsonNode object) {
         this.object = object;
@@ -68,7 +68,7 @@ public final class JsonFields {
 
     /** Parses a JSON object under the same limits. If a name occurs several times, its last value counts. */
     static JsonNode parseAllowingDuplicates(byte[] body) {
-        return parseObject(body, REPEATING);
+        return parseObject(body, DUPLICATES_MAPPER);
     }
 
     private static JsonNode parseObject(byte[] body, JsonMapper mapper) {
@@ -76,27 +76,27 @@ public final class JsonFields {
         try {
             node = mapper.readTree(body);
         } catch (StreamConstraintsException e) {
-            throw wrong(
+            throw invalid(
                     BODY,
                     "must not be nested deeper than %d levels or contain a number longer than %d characters",
                     DEPTH_MAX,
                     NUMBER_LENGTH_MAX);
         } catch (JsonProcessingException e) {
-            throw wrong(BODY, "is not a single valid JSON object (%s)", where(e));
+            throw invalid(BODY, "is not a single valid JSON object (%s)", describeLocation(e));
         } catch (IOException e) {
-            throw wrong(BODY, "is not a single valid JSON object");
+            throw invalid(BODY, "is not a single valid JSON object");
         }
         if (node.isMissingNode()) {
-            throw wrong(BODY, "must be a JSON object, but is empty");
+            throw invalid(BODY, "must be a JSON object, but is empty");
         }
         if (!node.isObject()) {
-            throw wrong(BODY, "must be a JSON object, not %s", kind(node));
+            throw invalid(BODY, "must be a JSON object, not %s", typeName(node));
         }
         return node;
     }
 
-    private JsonNode ask(String field) {
-        asked.add(field);
+    private JsonNode lookUp(String field) {
+        knownFields.add(field);
         return object.path(field);
     }
 
@@ -104,38 +104,38 @@ public final class JsonFields {
      * Fails if the body has a field that the route has not read, and that would otherwise be dropped silently. Call
      * this after reading all fields.
      *
-     * @param shown read-only response fields, which a client may send back and which are ignored
+     * @param readOnly read-only response fields, which a client may send back and which are ignored
      */
-    public void refuseOthers(Set<String> shown) {
+    public void rejectUnknownFields(Set<String> readOnly) {
         for (String name : names()) {
-            if (!absent(object.path(name)) && !shown.contains(name) && !isAsked(name)) {
-                String meant = alike(name);
-                throw wrong(
+            if (!isAbsent(object.path(name)) && !readOnly.contains(name) && !isKnown(name)) {
+                String suggestion = mostSimilarField(name);
+                throw invalid(
                         name,
                         "is not a known field%s The known fields are %s.",
-                        meant == null ? "." : "; did you mean " + meant + "?",
-                        String.join(", ", asked));
+                        suggestion == null ? "." : "; did you mean " + suggestion + "?",
+                        String.join(", ", knownFields));
             }
         }
     }
 
-    private boolean isAsked(String name) {
-        return asked.contains(name)
-                || asked.stream()
-                        .anyMatch(field ->
-                                OTHER_NAMES.getOrDefault(field, List.of()).contains(name));
+    private boolean isKnown(String name) {
+        return knownFields.contains(name)
+                || knownFields.stream()
+                        .anyMatch(
+                                field -> ALIASES.getOrDefault(field, List.of()).contains(name));
     }
 
     /** Returns the known field that is most similar to the name, or null if there is none or a tie. */
-    private @Nullable String alike(String name) {
+    private @Nullable String mostSimilarField(String name) {
         String nearest = null;
-        int most = ALIKE_MIN - 1;
-        for (String field : asked) {
-            int common = common(name, field);
-            if (common > most) {
+        int bestScore = SIMILAR_CHARS_MIN - 1;
+        for (String field : knownFields) {
+            int score = similarity(name, field);
+            if (score > bestScore) {
                 nearest = field;
-                most = common;
-            } else if (common == most) {
+                bestScore = score;
+            } else if (score == bestScore) {
                 nearest = null;
             }
         }
@@ -146,7 +146,7 @@ public final class JsonFields {
      * Returns the length of the shorter name if one contains the other. Otherwise returns the length of their common
      * prefix if it covers half of {@code name}, or else 0.
      */
-    private static int common(String name, String field) {
+    private static int similarity(String name, String field) {
         int shorter = Math.min(name.length(), field.length());
         if (name.contains(field) || field.contains(name)) {
             return shorter;
@@ -160,36 +160,36 @@ public final class JsonFields {
 
     /** Returns a string field, or an empty string if it is missing. */
     public String text(String field) {
-        JsonNode node = ask(field);
-        return absent(node) ? "" : text(field, node);
+        JsonNode node = lookUp(field);
+        return isAbsent(node) ? "" : text(field, node);
     }
 
     /**
      * Like {@link #text(String)}, but rejects an empty string. Use it for a field that narrows a change: an empty value
      * would count as missing and widen the change.
      */
-    public String given(String field) {
+    public String nonEmptyText(String field) {
         String text = text(field);
-        if (text.isEmpty() && !absent(object.path(field))) {
-            throw wrong(field, "must not be empty; give a value or omit the field");
+        if (text.isEmpty() && !isAbsent(object.path(field))) {
+            throw invalid(field, "must not be empty; give a value or omit the field");
         }
         return text;
     }
 
-    public List<String> texts(String field) {
-        JsonNode node = ask(field);
+    public List<String> textList(String field) {
+        JsonNode node = lookUp(field);
         List<String> texts = new ArrayList<>();
-        if (!absent(node)) {
+        if (!isAbsent(node)) {
             require(node.isArray(), field, "an array of strings", node);
             node.forEach(element -> texts.add(text(field, element)));
         }
         return texts;
     }
 
-    public Map<String, String> textByName(String field) {
-        JsonNode node = ask(field);
+    public Map<String, String> textMap(String field) {
+        JsonNode node = lookUp(field);
         Map<String, String> texts = new TreeMap<>();
-        if (!absent(node)) {
+        if (!isAbsent(node)) {
             require(node.isObject(), field, "an object with string values", node);
             node.properties().forEach(entry -> texts.put(entry.getKey(), text(field, entry.getValue())));
         }
@@ -197,19 +197,19 @@ public final class JsonFields {
     }
 
     /** Returns an integer field. Falls back to the field's aliases, and then to 0. */
-    public long whole(String field) {
-        JsonNode node = ask(field);
-        if (absent(node)) {
-            for (String other : OTHER_NAMES.getOrDefault(field, List.of())) {
-                if (!absent(object.path(other))) {
-                    return whole(other);
+    public long integer(String field) {
+        JsonNode node = lookUp(field);
+        if (isAbsent(node)) {
+            for (String alias : ALIASES.getOrDefault(field, List.of())) {
+                if (!isAbsent(object.path(alias))) {
+                    return integer(alias);
                 }
             }
             return 0;
         }
         require(node.isIntegralNumber(), field, "a whole number", node);
         if (!node.canConvertToLong()) {
-            throw wrong(field, "%s is too large", node.asText());
+            throw invalid(field, "%s is too large", node.asText());
         }
         return node.longValue();
     }
@@ -223,21 +223,21 @@ public final class JsonFields {
 
     /** Returns a boolean field, or false if it is missing. */
     public boolean flag(String field) {
-        JsonNode node = ask(field);
-        require(absent(node) || node.isBoolean(), field, "true or false", node);
+        JsonNode node = lookUp(field);
+        require(isAbsent(node) || node.isBoolean(), field, "true or false", node);
         return node.asBoolean();
     }
 
     /** Returns an integer field, or null if it is missing. */
-    public @Nullable Long wholeIfGiven(String field) {
-        return absent(ask(field)) ? null : whole(field);
+    public @Nullable Long integerOrNull(String field) {
+        return isAbsent(lookUp(field)) ? null : integer(field);
     }
 
     /** Returns an array of integers, or an empty list if it is missing. */
-    public List<Long> wholes(String field) {
-        JsonNode node = ask(field);
+    public List<Long> integerList(String field) {
+        JsonNode node = lookUp(field);
         List<Long> values = new ArrayList<>();
-        if (!absent(node)) {
+        if (!isAbsent(node)) {
             require(node.isArray(), field, "an array of whole numbers", node);
             for (JsonNode element : node) {
                 require(element.isIntegralNumber() && element.canConvertToLong(), field, "whole numbers", element);
@@ -247,11 +247,11 @@ public final class JsonFields {
         return values;
     }
 
-    /** Like {@link #whole(String)}, but rejects a value outside the inclusive range. */
-    public long whole(String field, long min, long max) {
-        long value = whole(field);
+    /** Like {@link #integer(String)}, but rejects a value outside the inclusive range. */
+    public long integer(String field, long min, long max) {
+        long value = integer(field);
         if (value < min || value > max) {
-            throw wrong(field, "%d is not between %d and %d", value, min, max);
+            throw invalid(field, "%d is not between %d and %d", value, min, max);
         }
         return value;
     }
@@ -261,21 +261,21 @@ public final class JsonFields {
         return node.textValue();
     }
 
-    private static boolean absent(JsonNode node) {
+    private static boolean isAbsent(JsonNode node) {
         return node.isMissingNode() || node.isNull();
     }
 
-    static void require(boolean holds, String field, String expected, JsonNode node) {
-        if (!holds) {
-            throw wrong(field, "must be %s, not %s", expected, kind(node));
+    static void require(boolean condition, String field, String expected, JsonNode node) {
+        if (!condition) {
+            throw invalid(field, "must be %s, not %s", expected, typeName(node));
         }
     }
 
-    private static RuntimeException wrong(String field, String format, Object... args) {
+    private static RuntimeException invalid(String field, String format, Object... args) {
         return Problem.field(field, format, args).exception();
     }
 
-    private static String kind(JsonNode node) {
+    private static String typeName(JsonNode node) {
         return switch (node.getNodeType()) {
             case ARRAY -> "an array";
             case BOOLEAN -> "a boolean";
@@ -287,11 +287,11 @@ public final class JsonFields {
         };
     }
 
-    private static String where(JsonProcessingException e) {
-        String what = e.getOriginalMessage().startsWith("Duplicate field") ? "duplicate field at " : "";
+    private static String describeLocation(JsonProcessingException e) {
+        String prefix = e.getOriginalMessage().startsWith("Duplicate field") ? "duplicate field at " : "";
         return e.getLocation() == null
-                ? what + "end of input"
-                : what + "line " + e.getLocation().getLineNr() + ", column "
+                ? prefix + "end of input"
+                : prefix + "line " + e.getLocation().getLineNr() + ", column "
                         + e.getLocation().getColumnNr();
     }
 }

@@ -8,8 +8,8 @@ import io.nexus.statemachine.model.PoolEntry;
 /** Writes the values of the keyspace in the JSON format of {@code /api/v1}. */
 public final class JsonValues implements ValueRenderer {
     @Override
-    public JsonNode allocation(AllocationView holding) {
-        return ApiV1Json.allocation(holding);
+    public JsonNode allocation(AllocationView view) {
+        return ApiV1Json.allocation(view);
     }
 
     @Override

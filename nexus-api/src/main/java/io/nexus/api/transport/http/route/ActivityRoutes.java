@@ -3,7 +3,7 @@ package io.nexus.api.transport.http.route;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.nexus.api.metrics.AnswerTimes;
+import io.nexus.api.metrics.LatencyTimeline;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.Timeline;
 import io.nexus.api.service.pool.PoolService;
@@ -29,21 +29,22 @@ public final class ActivityRoutes {
 
     private ObjectNode activity() {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("slot_seconds", Timeline.SLOT_SECONDS);
-        ArrayNode begun = json.putArray("begun_per_second");
+        ArrayNode allocationRates = json.putArray("begun_per_second");
         for (double perSecond : pools.beginsPerSecond()) {
-            begun.add(perSecond);
+            allocationRates.add(perSecond);
         }
-        ArrayNode answered = json.putArray("answered_per_second");
-        ArrayNode median = json.putArray("answer_p50_ms");
-        ArrayNode slowest = json.putArray("answer_p99_ms");
-        for (AnswerTimes.Slot slot : meters.allocateTimes().slots()) {
-            answered.add(slot.perSecond());
-            median.add(slot.p50Millis());
-            slowest.add(slot.p99Millis());
+        ArrayNode responseRates = json.putArray("answered_per_second");
+        ArrayNode p50 = json.putArray("answer_p50_ms");
+        ArrayNode p99 = json.putArray("answer_p99_ms");
+        for (LatencyTimeline.Slot slot : meters.allocateLatency().slots()) {
+            responseRates.add(slot.perSecond());
+            p50.add(slot.p50Millis());
+            p99.add(slot.p99Millis());
         }
-        ArrayNode busy = json.putArray("pools");
+        ArrayNode busiestPools = json.putArray("pools");
         pools.busiest(POOLS_MAX)
-                .forEach(pool -> busy.addObject()
+                .forEach(pool -> busiestPools
+                        .addObject()
                         .put("id", pool.id())
                         .put("begun_per_second", Math.rint(pool.perSecond() * 1_000) / 1_000));
         return json;

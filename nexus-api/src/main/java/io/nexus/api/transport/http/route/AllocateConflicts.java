@@ -21,7 +21,7 @@ record AllocateConflicts(LookupService lookups) {
     private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The conflicts of a request with only a pool and a subscriber, which is all that the BNG client sends. */
-    private static final Set<Reason> MISREAD = EnumSet.of(
+    private static final Set<Reason> AMBIGUOUS_CONFLICTS = EnumSet.of(
             Reason.POOL_EXHAUSTED,
             Reason.POOL_DRAINING,
             Reason.POOL_SEALED,
@@ -30,16 +30,16 @@ record AllocateConflicts(LookupService lookups) {
 
     /** Never fails. If the lookup fails, the status is 422, which no client takes for a success. */
     CompletableFuture<Integer> status(AllocateRequest request, Problem problem, long deadlineNanos) {
-        int usual = StatusTable.row(problem.reason()).http();
-        if (!MISREAD.contains(problem.reason())) {
-            return CompletableFuture.completedFuture(usual);
+        int usualStatus = StatusTable.row(problem.reason()).http();
+        if (!AMBIGUOUS_CONFLICTS.contains(problem.reason())) {
+            return CompletableFuture.completedFuture(usualStatus);
         }
         long now = System.nanoTime();
-        long until = now + Math.min(deadlineNanos - now, LOOKUP_TIMEOUT_NANOS);
-        return lookups.bySubscriber(request.getSubscriberId(), null, Requests.Freshness.ANY, until)
+        long lookupDeadlineNanos = now + Math.min(deadlineNanos - now, LOOKUP_TIMEOUT_NANOS);
+        return lookups.bySubscriber(request.getSubscriberId(), null, Requests.Freshness.ANY, lookupDeadlineNanos)
                 .thenApply(found -> found.holdings().stream()
-                        .anyMatch(holding -> !holding.allocation().poolId().equals(request.getPoolId())))
+                        .anyMatch(view -> !view.allocation().poolId().equals(request.getPoolId())))
                 .exceptionally(unknown -> true)
-                .thenApply(holdsElsewhere -> holdsElsewhere ? UNPROCESSABLE : usual);
+                .thenApply(holdsElsewhere -> holdsElsewhere ? UNPROCESSABLE : usualStatus);
     }
 }

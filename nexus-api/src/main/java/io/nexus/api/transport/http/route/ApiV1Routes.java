@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ApiV1Routes {
     /** Maps field names of {@code nexus.v1} to their names in these routes, for error responses. */
-    private static final Map<String, String> SPELLING = Map.of(
+    private static final Map<String, String> FIELD_NAMES = Map.of(
             "ttl_seconds",
             "ttl",
             "default_ttl_seconds",
@@ -66,8 +66,8 @@ public final class ApiV1Routes {
         this.conflicts = new AllocateConflicts(lookups);
     }
 
-    public void register(Routes all) {
-        Routes routes = all.spelling(SPELLING);
+    public void register(Routes baseRoutes) {
+        Routes routes = baseRoutes.withFieldNames(FIELD_NAMES);
         routes.get("/api/v1/pools", this::listPools);
         routes.post("/api/v1/pools", this::createPool);
         routes.get("/api/v1/pools/{id}", this::getPool);
@@ -91,18 +91,18 @@ public final class ApiV1Routes {
 
     private void listPools(Exchange exchange) {
         String space = exchange.queryOrEmpty("space");
-        exchange.answer(
+        exchange.respond(
                 poolReader.list(space, exchange.freshness(), exchange.deadlineNanos()),
-                seen -> exchange.json(200, ApiV1Json.pools(seen.pools()).setAll(exchange.asOf(seen.asOf()))));
+                result -> exchange.json(200, ApiV1Json.pools(result.pools()).setAll(exchange.asOf(result.asOf()))));
     }
 
     private void createPool(Exchange exchange) {
         JsonFields body = exchange.body();
-        Requests.NewPool request = JsonRequests.pool(body.text("id"), body);
+        Requests.NewPool request = RequestParser.pool(body.text("id"), body);
         String node = body.text("node");
         Idempotency idempotency = exchange.idempotency(body);
-        body.refuseOthers(ApiV1Json.POOL_STATE);
-        exchange.answer(pools.create(request, node, idempotency, exchange.deadlineNanos()), created -> {
+        body.rejectUnknownFields(ApiV1Json.READ_ONLY_POOL_FIELDS);
+        exchange.respond(pools.create(request, node, idempotency, exchange.deadlineNanos()), created -> {
             exchange.token(created.token());
             exchange.json(created.created() ? 201 : 200, ApiV1Json.pool(created.pool()));
         });
@@ -110,45 +110,47 @@ public final class ApiV1Routes {
 
     private void updatePool(Exchange exchange) {
         JsonFields body = exchange.body();
-        Requests.PoolChange change = JsonRequests.change(exchange.path("id"), body);
-        exchange.answer(pools.update(change, exchange.idempotency(body), exchange.deadlineNanos()), changed -> {
+        Requests.PoolChange change = RequestParser.poolUpdate(exchange.path("id"), body);
+        exchange.respond(pools.update(change, exchange.idempotency(body), exchange.deadlineNanos()), changed -> {
             exchange.token(changed.token());
             exchange.json(200, ApiV1Json.pool(changed.pool()));
         });
     }
 
     private void getPool(Exchange exchange) {
-        exchange.answer(
+        exchange.respond(
                 poolReader.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
-                seen -> exchange.json(200, ApiV1Json.pool(seen.pools().get(0)).setAll(exchange.asOf(seen.asOf()))));
+                result ->
+                        exchange.json(200, ApiV1Json.pool(result.pools().get(0)).setAll(exchange.asOf(result.asOf()))));
     }
 
     private void deletePool(Exchange exchange) {
-        exchange.answer(pools.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
+        exchange.respond(pools.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
             exchange.token(token);
             exchange.empty(204);
         });
     }
 
     private void listReservations(Exchange exchange) {
-        exchange.answer(
-                poolReader.reservations(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), seen -> {
-                    ObjectNode unused = exchange.asOf(seen.asOf());
-                    exchange.json(200, ProtoJson.of(PoolMapper.reservations(seen.reservations(), seen.asOf())));
+        exchange.respond(
+                poolReader.reservations(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()),
+                result -> {
+                    ObjectNode unused = exchange.asOf(result.asOf());
+                    exchange.json(200, ProtoJson.of(PoolMapper.reservations(result.reservations(), result.asOf())));
                 });
     }
 
     private void reserve(Exchange exchange) {
         JsonFields body = exchange.body();
-        Requests.Reserve request = JsonRequests.reserve(exchange.path("id"), body);
-        exchange.answer(pools.reserve(request, exchange.idempotency(body), exchange.deadlineNanos()), reserved -> {
+        Requests.Reserve request = RequestParser.reserve(exchange.path("id"), body);
+        exchange.respond(pools.reserve(request, exchange.idempotency(body), exchange.deadlineNanos()), reserved -> {
             exchange.token(reserved.token());
             exchange.json(reserved.changed() ? 201 : 200, ProtoJson.of(PoolMapper.reservation(reserved.reservation())));
         });
     }
 
     private void unreserve(Exchange exchange) {
-        exchange.answer(
+        exchange.respond(
                 pools.unreserve(
                         exchange.path("id"), exchange.path("ip"), exchange.idempotency(), exchange.deadlineNanos()),
                 done -> {
@@ -160,41 +162,42 @@ public final class ApiV1Routes {
     /* --------------- allocations --------------- */
 
     private void allocate(Exchange exchange) {
-        AllocateRequest request = JsonRequests.allocate(exchange, exchange.body(), "ttl", "prefix");
+        AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl", "prefix");
         long deadline = exchange.deadlineNanos();
         CompletableFuture<Runnable> response = allocations
                 .allocate(request, deadline)
-                .<Runnable>thenApply(granted -> () -> granted(exchange, granted))
+                .<Runnable>thenApply(granted -> () -> sendAllocation(exchange, granted))
                 .exceptionallyCompose(thrown -> {
                     Problem problem = Problems.of(thrown);
                     return conflicts
                             .status(request, problem, deadline)
                             .thenApply(status -> () -> exchange.fail(status, problem));
                 });
-        exchange.answer(response, Runnable::run);
+        exchange.respond(response, Runnable::run);
     }
 
-    private void granted(Exchange exchange, AllocationService.Granted granted) {
+    private void sendAllocation(Exchange exchange, AllocationService.Granted granted) {
         exchange.token(granted.token());
         exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.holding(), pools::owner));
     }
 
     private void offer(Exchange exchange) {
-        AllocateRequest request = JsonRequests.allocate(exchange, exchange.body(), "ttl", "prefix");
-        exchange.answer(allocations.offer(request, exchange.deadlineNanos()), granted -> granted(exchange, granted));
+        AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl", "prefix");
+        exchange.respond(
+                allocations.offer(request, exchange.deadlineNanos()), granted -> sendAllocation(exchange, granted));
     }
 
     private void confirm(Exchange exchange) {
-        ConfirmRequest request = JsonRequests.confirm(exchange, exchange.path("subscriber"), exchange.body(), "ttl");
-        exchange.answer(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
+        ConfirmRequest request = RequestParser.confirm(exchange, exchange.path("subscriber"), exchange.body(), "ttl");
+        exchange.respond(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
             exchange.token(confirmed.token());
             exchange.json(200, ApiV1Json.allocation(confirmed.holding(), pools::owner));
         });
     }
 
     private void decline(Exchange exchange) {
-        ReleaseRequest request = JsonRequests.release(exchange, exchange.path("subscriber"), exchange.body());
-        exchange.answer(allocations.decline(request, exchange.deadlineNanos()), declined -> {
+        ReleaseRequest request = RequestParser.release(exchange, exchange.path("subscriber"), exchange.body());
+        exchange.respond(allocations.decline(request, exchange.deadlineNanos()), declined -> {
             exchange.token(declined.token());
             exchange.empty(204);
         });
@@ -206,26 +209,26 @@ public final class ApiV1Routes {
             return;
         }
         boolean all = exchange.flag("all");
-        CompletableFuture<Found> begun = exchange.begun();
-        exchange.answer(
-                begun != null
-                        ? begun
+        CompletableFuture<Found> started = exchange.startedLookup();
+        exchange.respond(
+                started != null
+                        ? started
                         : lookups.bySubscriber(
                                 exchange.path("subscriber"),
                                 exchange.query("pool_id"),
                                 exchange.freshness(),
                                 exchange.deadlineNanos()),
-                found -> found(exchange, found, all));
+                found -> sendLookupResult(exchange, found, all));
     }
 
     private void getByAddress(Exchange exchange) {
         String space = exchange.queryOrEmpty("space");
-        exchange.answer(
+        exchange.respond(
                 lookups.byAddress(exchange.path("ip"), space, exchange.freshness(), exchange.deadlineNanos()),
-                found -> found(exchange, found, false));
+                found -> sendLookupResult(exchange, found, false));
     }
 
-    private void found(Exchange exchange, Found found, boolean all) {
+    private void sendLookupResult(Exchange exchange, Found found, boolean all) {
         ObjectNode asOf = exchange.asOf(found.asOf());
         if (found.holdings().isEmpty()) {
             exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "No allocation matches the request."), asOf);
@@ -240,12 +243,12 @@ public final class ApiV1Routes {
     }
 
     private void releaseAllocation(Exchange exchange) {
-        exchange.refuseParametersBut("pool_id", "request_id", "generation", "gateway_id", "duid", "iaid", "all");
-        ReleaseRequest one = JsonRequests.release(exchange);
+        exchange.rejectParametersExcept("pool_id", "request_id", "generation", "gateway_id", "duid", "iaid", "all");
+        ReleaseRequest singleRelease = RequestParser.release(exchange);
         long deadline = exchange.deadlineNanos();
-        exchange.answer(
-                one != null
-                        ? allocations.release(one, deadline)
+        exchange.respond(
+                singleRelease != null
+                        ? allocations.release(singleRelease, deadline)
                         : allocations.releaseAll(
                                 exchange.path("subscriber"),
                                 exchange.query("pool_id"),
@@ -258,10 +261,10 @@ public final class ApiV1Routes {
     }
 
     private void renewAllocation(Exchange exchange) {
-        exchange.refuseParametersBut("pool_id");
+        exchange.rejectParametersExcept("pool_id");
         JsonFields body = exchange.optionalBody();
-        long ttl = body.whole("ttl");
-        exchange.answer(
+        long ttl = body.integer("ttl");
+        exchange.respond(
                 allocations.renewAll(
                         exchange.path("subscriber"),
                         exchange.query("pool_id"),

@@ -19,15 +19,15 @@ public final class BodyReader {
     public static final int SMALL_BYTES_MAX = 8 << 10;
 
     /** An oversized body is drained up to this size, because a client that is still sending may miss the response. */
-    private static final int PASSED_OVER_MAX = 4 << 20;
+    private static final int DRAINED_BYTES_MAX = 4 << 20;
 
-    private final Semaphore larger;
+    private final Semaphore largeBodyPermits;
 
     /**
      * @param threadsMax the number of threads that may read large bodies at the same time
      */
     public BodyReader(int threadsMax) {
-        this.larger = new Semaphore(threadsMax);
+        this.largeBodyPermits = new Semaphore(threadsMax);
     }
 
     /**
@@ -36,13 +36,13 @@ public final class BodyReader {
      */
     byte[] read(HttpServletRequest request) {
         long length = request.getContentLengthLong();
-        if (length > PASSED_OVER_MAX) {
+        if (length > DRAINED_BYTES_MAX) {
             throw tooLarge();
         }
         if (length >= 0 && length <= SMALL_BYTES_MAX) {
-            return bytes(request);
+            return readBounded(request);
         }
-        if (!larger.tryAcquire()) {
+        if (!largeBodyPermits.tryAcquire()) {
             throw Problem.retry(
                             Reason.OVERLOADED,
                             Duration.ofSeconds(1),
@@ -52,13 +52,13 @@ public final class BodyReader {
                     .exception();
         }
         try {
-            return bytes(request);
+            return readBounded(request);
         } finally {
-            larger.release();
+            largeBodyPermits.release();
         }
     }
 
-    private static byte[] bytes(HttpServletRequest request) {
+    private static byte[] readBounded(HttpServletRequest request) {
         try {
             InputStream body = request.getInputStream();
             byte[] bytes = body.readNBytes(BYTES_MAX + 1);

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * does not exist.
  */
 public final class CatalogueRoutes {
-    private static final int ANY = -1;
+    private static final int ANY_REVISION = -1;
     /** Read-only response fields, which are ignored in a request. */
-    private static final Set<String> GROUP_SHOWN =
+    private static final Set<String> READ_ONLY_GROUP_FIELDS =
             Set.of("id", "revision", "instance", "home", "space", "size", "allocated", "utilization", "as_of");
 
-    private static final Set<String> ISP_SHOWN = Set.of("id", "revision", "as_of");
+    private static final Set<String> READ_ONLY_ISP_FIELDS = Set.of("id", "revision", "as_of");
 
     private final PoolGroupService groups;
     private final IspService isps;
@@ -54,30 +54,30 @@ public final class CatalogueRoutes {
     /* --------------- pool groups --------------- */
 
     private void listGroups(Exchange exchange) {
-        exchange.answer(groups.list(exchange.freshness(), exchange.deadlineNanos()), seen -> {
+        exchange.respond(groups.list(exchange.freshness(), exchange.deadlineNanos()), result -> {
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             ArrayNode list = json.putArray("groups");
-            seen.groups().forEach(group -> list.add(CatalogueJson.group(group)));
-            exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(seen.asOf())));
+            result.groups().forEach(group -> list.add(CatalogueJson.group(group)));
+            exchange.json(200, json.put("count", list.size()).setAll(exchange.asOf(result.asOf())));
         });
     }
 
     private void createGroup(Exchange exchange) {
         JsonFields body = exchange.body();
         String id = body.text("id");
-        List<String> pools = body.texts("pools");
+        List<String> pools = body.textList("pools");
         Idempotency idempotency = exchange.idempotency(body);
-        body.refuseOthers(GROUP_SHOWN);
-        exchange.answer(
+        body.rejectUnknownFields(READ_ONLY_GROUP_FIELDS);
+        exchange.respond(
                 groups.create(id, pools, idempotency, exchange.deadlineNanos()),
-                created -> written(exchange, created.changed() ? 201 : 200, created));
+                created -> sendGroup(exchange, created.changed() ? 201 : 200, created));
     }
 
     private void getGroup(Exchange exchange) {
-        exchange.answer(groups.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), seen -> {
-            GroupView group = seen.groups().get(0);
+        exchange.respond(groups.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), result -> {
+            GroupView group = result.groups().get(0);
             exchange.etag(group.entry().revision());
-            exchange.json(200, CatalogueJson.group(group).setAll(exchange.asOf(seen.asOf())));
+            exchange.json(200, CatalogueJson.group(group).setAll(exchange.asOf(result.asOf())));
         });
     }
 
@@ -86,35 +86,36 @@ public final class CatalogueRoutes {
             throw Problem.field("If-None-Match", "is not supported here; create a pool group with POST")
                     .exception();
         }
-        Integer revision = revision(exchange);
+        Integer revision = expectedRevision(exchange);
         JsonFields body = exchange.body();
-        List<String> pools = body.texts("pools");
+        List<String> pools = body.textList("pools");
         Idempotency idempotency = exchange.idempotency(body);
-        body.refuseOthers(GROUP_SHOWN);
-        exchange.answer(
+        body.rejectUnknownFields(READ_ONLY_GROUP_FIELDS);
+        exchange.respond(
                 groups.update(
                         exchange.path("id"),
                         pools,
-                        revision == null ? ANY : revision,
+                        revision == null ? ANY_REVISION : revision,
                         idempotency,
                         exchange.deadlineNanos()),
-                changed -> written(exchange, 200, changed));
+                changed -> sendGroup(exchange, 200, changed));
     }
 
     private void deleteGroup(Exchange exchange) {
-        if (revision(exchange) != null) {
+        if (expectedRevision(exchange) != null) {
             throw Problem.field(
                             "If-Match",
                             "is not supported here, because deleting a pool group does not check its revision")
                     .exception();
         }
-        exchange.answer(groups.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
-            exchange.token(token);
-            exchange.empty(204);
-        });
+        exchange.respond(
+                groups.delete(exchange.path("id"), exchange.idempotency(), exchange.deadlineNanos()), token -> {
+                    exchange.token(token);
+                    exchange.empty(204);
+                });
     }
 
-    private static void written(Exchange exchange, int status, PoolGroupService.Written written) {
+    private static void sendGroup(Exchange exchange, int status, PoolGroupService.Written written) {
         exchange.token(written.token());
         exchange.etag(written.group().entry().revision());
         exchange.json(status, CatalogueJson.group(written.group()));
@@ -123,7 +124,7 @@ public final class CatalogueRoutes {
     /* --------------- ISPs --------------- */
 
     private void listIsps(Exchange exchange) {
-        exchange.answer(isps.list(exchange.freshness(), exchange.deadlineNanos()), listed -> {
+        exchange.respond(isps.list(exchange.freshness(), exchange.deadlineNanos()), listed -> {
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             ArrayNode list = json.putArray("isps");
             listed.entries().forEach(isp -> list.add(ProtoJson.of(CatalogueMapper.isp(isp))));
@@ -132,8 +133,8 @@ public final class CatalogueRoutes {
     }
 
     private void getIsp(Exchange exchange) {
-        exchange.answer(isps.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), read -> {
-            ObjectNode json = json(exchange, read.entry());
+        exchange.respond(isps.get(exchange.path("id"), exchange.freshness(), exchange.deadlineNanos()), read -> {
+            ObjectNode json = ispWithEtag(exchange, read.entry());
             json.setAll(exchange.asOf(List.of(read.asOf())));
             exchange.json(200, json);
         });
@@ -145,29 +146,34 @@ public final class CatalogueRoutes {
                 exchange.path("id"),
                 body.text("name"),
                 body.text("realm"),
-                body.texts("pools"),
-                body.texts("dns"),
-                body.textByName("radius_attributes"),
+                body.textList("pools"),
+                body.textList("dns"),
+                body.textMap("radius_attributes"),
                 body.text("second_line"),
                 body.text("partial_login"));
         Idempotency idempotency = exchange.idempotency(body);
-        body.refuseOthers(ISP_SHOWN);
-        exchange.answer(isps.put(request, revision(exchange), idempotency, exchange.deadlineNanos()), written -> {
-            exchange.token(written.token());
-            exchange.json(written.created() ? 201 : 200, json(exchange, written.entry()));
-        });
+        body.rejectUnknownFields(READ_ONLY_ISP_FIELDS);
+        exchange.respond(
+                isps.put(request, expectedRevision(exchange), idempotency, exchange.deadlineNanos()), written -> {
+                    exchange.token(written.token());
+                    exchange.json(written.created() ? 201 : 200, ispWithEtag(exchange, written.entry()));
+                });
     }
 
     private void deleteIsp(Exchange exchange) {
-        exchange.answer(
-                isps.delete(exchange.path("id"), revision(exchange), exchange.idempotency(), exchange.deadlineNanos()),
+        exchange.respond(
+                isps.delete(
+                        exchange.path("id"),
+                        expectedRevision(exchange),
+                        exchange.idempotency(),
+                        exchange.deadlineNanos()),
                 token -> {
                     exchange.token(token);
                     exchange.empty(204);
                 });
     }
 
-    private static ObjectNode json(Exchange exchange, IspEntry entry) {
+    private static ObjectNode ispWithEtag(Exchange exchange, IspEntry entry) {
         exchange.etag(entry.revision());
         return ProtoJson.of(CatalogueMapper.isp(entry));
     }
@@ -175,7 +181,7 @@ public final class CatalogueRoutes {
     /**
      * Returns the revision that the request expects: 0 if the entry must not exist, or null for an unconditional write.
      */
-    private static @Nullable Integer revision(Exchange exchange) {
+    private static @Nullable Integer expectedRevision(Exchange exchange) {
         if (exchange.requiresAbsence()) {
             return 0;
         }

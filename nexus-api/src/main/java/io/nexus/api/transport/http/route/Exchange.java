@@ -35,36 +35,37 @@ import org.jspecify.annotations.Nullable;
  * an error.
  */
 public final class Exchange {
-    static final String TOKEN = "X-Nexus-Token";
-    static final String STALENESS = "X-Nexus-Staleness-Ms";
-    static final String RETRY_AGE = "X-Nexus-Retry-Age-Ms";
-    public static final String POSITION = "X-Nexus-Position";
+    static final String TOKEN_HEADER = "X-Nexus-Token";
+    static final String STALENESS_HEADER = "X-Nexus-Staleness-Ms";
+    static final String RETRY_AGE_HEADER = "X-Nexus-Retry-Age-Ms";
+    public static final String POSITION_HEADER = "X-Nexus-Position";
     /** The request attribute that holds the error reason of a failed request, for metrics. */
-    public static final String REASON = "nexus.reason";
+    public static final String REASON_ATTRIBUTE = "nexus.reason";
 
     static final String JSON_LINES = "application/x-ndjson";
 
     static final String JSON = "application/json";
     /** The Accept header that curl sends by default. */
-    private static final String ANYTHING = "*/*";
+    private static final String ANY_MEDIA_TYPE = "*/*";
 
     private static final Map<String, String> MEDIA_TYPES = Map.of("jsonl", JSON_LINES, "csv", "text/csv");
     /** A client that sends a body is assumed to read the body of an error too. */
-    private static final Set<HandlerType> SENDING = Set.of(HandlerType.POST, HandlerType.PUT, HandlerType.PATCH);
+    private static final Set<HandlerType> METHODS_WITH_BODY =
+            Set.of(HandlerType.POST, HandlerType.PUT, HandlerType.PATCH);
 
     private final Context context;
     private final long deadlineNanos;
-    private final Routes.Terms terms;
-    private final Map<String, String> spelling;
+    private final Routes.Settings settings;
+    private final Map<String, String> fieldNames;
 
     /**
-     * @param spelling maps field names of {@code nexus.v1} to this route's names, where they differ
+     * @param fieldNames maps field names of {@code nexus.v1} to this route's names, where they differ
      */
-    Exchange(Context context, Routes.Terms terms, Map<String, String> spelling) {
+    Exchange(Context context, Routes.Settings settings, Map<String, String> fieldNames) {
         this.context = context;
-        this.deadlineNanos = System.nanoTime() + terms.timeout().toNanos();
-        this.terms = terms;
-        this.spelling = spelling;
+        this.deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
+        this.settings = settings;
+        this.fieldNames = fieldNames;
     }
 
     long deadlineNanos() {
@@ -106,7 +107,7 @@ public final class Exchange {
      * Rejects unknown and empty query parameters. Call this where a parameter narrows a change: a misspelt or empty one
      * would be ignored and widen the change.
      */
-    void refuseParametersBut(String... known) {
+    void rejectParametersExcept(String... known) {
         for (String name : new TreeSet<>(context.queryParamMap().keySet())) {
             if (!List.of(known).contains(name)) {
                 throw Problem.field(
@@ -116,11 +117,11 @@ public final class Exchange {
                         .exception();
             }
         }
-        refuseEmpty(known);
+        rejectEmpty(known);
     }
 
     /** Rejects a parameter without a value, which would otherwise count as missing against the caller's intent. */
-    private void refuseEmpty(String... names) {
+    private void rejectEmpty(String... names) {
         for (String name : names) {
             if (context.queryParam(name) != null && query(name) == null) {
                 throw Problem.field(name, "must not be empty; give a value or omit the parameter")
@@ -138,7 +139,7 @@ public final class Exchange {
     }
 
     /** Returns an integer parameter, or 0 if it is missing. */
-    long whole(String name) {
+    long integer(String name) {
         String value = query(name);
         if (value != null && !value.matches("-?[0-9]{1,18}")) {
             throw Problem.field(name, "must be a whole number").exception();
@@ -152,19 +153,19 @@ public final class Exchange {
      * @param others the formats that the route supports besides json: jsonl, csv or both
      */
     String format(String... others) {
-        String given = query("format");
-        if (given == null) {
+        String requested = query("format");
+        if (requested == null) {
             String accept = String.valueOf(context.header("Accept"));
             return Stream.of(others)
                     .filter(other -> !accept.contains(JSON) && accept.contains(MEDIA_TYPES.getOrDefault(other, JSON)))
                     .findFirst()
                     .orElse("json");
         }
-        if (!given.equals("json") && !List.of(others).contains(given)) {
+        if (!requested.equals("json") && !List.of(others).contains(requested)) {
             throw Problem.field("format", "must be json or %s", String.join(" or ", others))
                     .exception();
         }
-        return given;
+        return requested;
     }
 
     /** Returns all values of a request header. */
@@ -190,33 +191,33 @@ public final class Exchange {
 
     /**
      * Returns the freshness that a read requires, from the parameters {@code token}, {@code max_staleness_ms} and
-     * {@code owner} (a linearizable read). The consistency token may also come in the {@value #TOKEN} header.
+     * {@code owner} (a linearizable read). The consistency token may also come in the {@value #TOKEN_HEADER} header.
      */
     Requests.Freshness freshness() {
-        refuseEmpty("token", "max_staleness_ms", "owner");
-        if (query("max_staleness_ms") != null && whole("max_staleness_ms") == 0) {
+        rejectEmpty("token", "max_staleness_ms", "owner");
+        if (query("max_staleness_ms") != null && integer("max_staleness_ms") == 0) {
             throw Problem.field("max_staleness_ms", "must be at least 1; for a linearizable read, use owner=true")
                     .exception();
         }
-        String header = context.header(TOKEN);
+        String header = context.header(TOKEN_HEADER);
         if (header != null && header.isEmpty()) {
-            throw Problem.field("token", "must not be empty in the " + TOKEN + " header")
+            throw Problem.field("token", "must not be empty in the " + TOKEN_HEADER + " header")
                     .exception();
         }
         String parameter = query("token");
         if (header != null && parameter != null && !header.equals(parameter)) {
-            throw Problem.field("token", "differs from the token in the " + TOKEN + " header")
+            throw Problem.field("token", "differs from the token in the " + TOKEN_HEADER + " header")
                     .exception();
         }
         String token = parameter == null ? header : parameter;
-        return new Requests.Freshness(token == null ? "" : token, whole("max_staleness_ms"), flag("owner"));
+        return new Requests.Freshness(token == null ? "" : token, integer("max_staleness_ms"), flag("owner"));
     }
 
-    /** The time since the caller sent its first attempt; 0 if the header {@value #RETRY_AGE} is missing. */
+    /** The time since the caller sent its first attempt; 0 if the header {@value #RETRY_AGE_HEADER} is missing. */
     long retryAgeMillis() {
-        String header = context.header(RETRY_AGE);
+        String header = context.header(RETRY_AGE_HEADER);
         if (header != null && !header.matches("[0-9]{1,18}")) {
-            throw Problem.field(RETRY_AGE, "must be a whole number of milliseconds, 0 or more")
+            throw Problem.field(RETRY_AGE_HEADER, "must be a whole number of milliseconds, 0 or more")
                     .exception();
         }
         return header == null ? 0 : Long.parseLong(header);
@@ -224,7 +225,7 @@ public final class Exchange {
 
     /** For a request without a body: the request id is the parameter {@code request_id}. */
     Idempotency idempotency() {
-        refuseEmpty("request_id");
+        rejectEmpty("request_id");
         return Idempotency.of(queryOrEmpty("request_id"), retryAgeMillis());
     }
 
@@ -235,8 +236,8 @@ public final class Exchange {
 
     /** Returns the lookup that {@link LookupShortcut} already started for this request, or null. */
     @Nullable
-    CompletableFuture<Found> begun() {
-        return context.attribute(LookupShortcut.BEGUN);
+    CompletableFuture<Found> startedLookup() {
+        return context.attribute(LookupShortcut.LOOKUP_ATTRIBUTE);
     }
 
     JsonFields body() {
@@ -251,7 +252,7 @@ public final class Exchange {
 
     byte[] bodyBytes() {
         try {
-            return terms.bodies().read(context.req());
+            return settings.bodies().read(context.req());
         } catch (ProblemException e) {
             // The rest of the body stays unread, so the connection cannot be reused.
             context.header("Connection", "close");
@@ -262,7 +263,7 @@ public final class Exchange {
     /* --------------- response --------------- */
 
     /** Renders the future's result, or its error. If the future is not yet complete, rendering runs on the executor. */
-    <T> void answer(CompletableFuture<T> future, Consumer<? super T> render) {
+    <T> void respond(CompletableFuture<T> future, Consumer<? super T> render) {
         if (future.isDone()) {
             finish(future, render);
         } else {
@@ -271,7 +272,7 @@ public final class Exchange {
                         finish(future, render);
                         return null;
                     },
-                    terms.executor()));
+                    settings.executor()));
         }
     }
 
@@ -315,22 +316,22 @@ public final class Exchange {
 
     void token(@Nullable Token token) {
         if (token != null) {
-            context.header(TOKEN, token.encode());
+            context.header(TOKEN_HEADER, token.encode());
         }
     }
 
     /**
      * Sets the headers that state the response's maximum staleness and the replica positions that it reflects.
      *
-     * @param read the replicas from which the response was read
+     * @param replicas the replicas from which the response was read
      * @return the same information as an {@code as_of} field for the body
      */
-    ObjectNode asOf(List<ReadPosition> read) {
-        long staleness = ReadPosition.stalenessMillis(read);
-        String position = ReadPosition.position(read);
-        context.header(STALENESS, Long.toString(staleness));
-        context.header(POSITION, position);
-        return ApiV1Json.asOf(staleness, position);
+    ObjectNode asOf(List<ReadPosition> replicas) {
+        long stalenessMillis = ReadPosition.stalenessMillis(replicas);
+        String position = ReadPosition.position(replicas);
+        context.header(STALENESS_HEADER, Long.toString(stalenessMillis));
+        context.header(POSITION_HEADER, position);
+        return ApiV1Json.asOf(stalenessMillis, position);
     }
 
     void fail(Problem problem) {
@@ -340,10 +341,10 @@ public final class Exchange {
     /**
      * Fails with the usual status for the reason.
      *
-     * @param more additional fields for the error body, if one is sent
+     * @param extraFields additional fields for the error body, if one is sent
      */
-    void fail(Problem problem, ObjectNode more) {
-        fail(StatusTable.row(problem.reason()).http(), problem, more);
+    void fail(Problem problem, ObjectNode extraFields) {
+        fail(StatusTable.row(problem.reason()).http(), problem, extraFields);
     }
 
     /** Fails with a status other than the usual one for the reason. */
@@ -351,25 +352,25 @@ public final class Exchange {
         fail(status, problem, JsonNodeFactory.instance.objectNode());
     }
 
-    private void fail(int status, Problem problem, ObjectNode more) {
+    private void fail(int status, Problem problem, ObjectNode extraFields) {
         if (problem.retryAfter() != null) {
             long seconds = Math.max(1, problem.retryAfter().plusMillis(999).toSeconds());
             context.header("Retry-After", Long.toString(seconds));
         }
-        String message = spelled(problem.message(), problem.field());
-        error(context, status, problem.reason().name(), message, name(problem), more);
+        String message = withFieldName(problem.message(), problem.field());
+        error(context, status, problem.reason().name(), message, fieldName(problem), extraFields);
     }
 
-    private @Nullable String name(Problem problem) {
+    private @Nullable String fieldName(Problem problem) {
         String field = problem.field();
-        return field == null ? null : spelling.getOrDefault(field, field);
+        return field == null ? null : fieldNames.getOrDefault(field, field);
     }
 
     /** Translates the field name with which a message begins into this route's name for the field. */
-    private String spelled(String message, @Nullable String field) {
-        String own = field == null ? null : spelling.get(field);
-        return field != null && own != null && message.startsWith(field + ":")
-                ? own + message.substring(field.length())
+    private String withFieldName(String message, @Nullable String field) {
+        String routeName = field == null ? null : fieldNames.get(field);
+        return field != null && routeName != null && message.startsWith(field + ":")
+                ? routeName + message.substring(field.length())
                 : message;
     }
 
@@ -382,13 +383,19 @@ public final class Exchange {
     }
 
     private static void error(
-            Context context, int status, String reason, String message, @Nullable String field, ObjectNode more) {
+            Context context,
+            int status,
+            String reason,
+            String message,
+            @Nullable String field,
+            ObjectNode extraFields) {
         context.status(status);
-        context.attribute(REASON, reason);
+        context.attribute(REASON_ATTRIBUTE, reason);
         String accept = context.header("Accept");
-        boolean sends = SENDING.contains(context.method());
-        boolean wanted = sends || (accept != null && (accept.contains(JSON) || accept.contains(ANYTHING)));
-        if (!wanted) {
+        boolean hasRequestBody = METHODS_WITH_BODY.contains(context.method());
+        boolean sendsBody =
+                hasRequestBody || (accept != null && (accept.contains(JSON) || accept.contains(ANY_MEDIA_TYPE)));
+        if (!sendsBody) {
             context.result("");
             return;
         }
@@ -397,7 +404,7 @@ public final class Exchange {
         if (field != null) {
             body.put("field", field);
         }
-        body.setAll(more);
+        body.setAll(extraFields);
         context.contentType(JSON).result(body.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

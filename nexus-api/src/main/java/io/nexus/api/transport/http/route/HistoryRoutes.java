@@ -25,25 +25,25 @@ import org.jspecify.annotations.Nullable;
  * The history is JSON, or CSV with a header line for {@code format=csv}.
  */
 public final class HistoryRoutes {
-    private static final Map<String, String> SPELLING = Map.of("from_ms", "from", "to_ms", "to");
+    private static final Map<String, String> FIELD_NAMES = Map.of("from_ms", "from", "to_ms", "to");
 
     private final LookupService lookups;
-    private final DryRunService outlooks;
+    private final DryRunService dryRuns;
 
-    public HistoryRoutes(LookupService lookups, DryRunService outlooks) {
+    public HistoryRoutes(LookupService lookups, DryRunService dryRuns) {
         this.lookups = lookups;
-        this.outlooks = outlooks;
+        this.dryRuns = dryRuns;
     }
 
-    public void register(Routes all) {
-        Routes routes = all.spelling(SPELLING);
-        routes.get("/api/v1/history/{ip}", this::whoHad);
+    public void register(Routes baseRoutes) {
+        Routes routes = baseRoutes.withFieldNames(FIELD_NAMES);
+        routes.get("/api/v1/history/{ip}", this::history);
         routes.get("/api/v1/explain", this::explain);
     }
 
     private void explain(Exchange exchange) {
         if (exchange.query("pool_id") != null) {
-            foresee(exchange);
+            dryRun(exchange);
             return;
         }
         String subscriber = exchange.queryOrEmpty("subscriber_id");
@@ -53,24 +53,24 @@ public final class HistoryRoutes {
             throw Problem.field("subscriber_id", "exactly one of subscriber_id and ip is required")
                     .exception();
         }
-        exchange.answer(
+        exchange.respond(
                 !subscriber.isEmpty()
                         ? lookups.explainSubscriber(subscriber, exchange.deadlineNanos())
                         : lookups.explainAddress(ip, space, exchange.deadlineNanos()),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }
 
-    private void foresee(Exchange exchange) {
-        ExplainRequest request = JsonRequests.foresee(exchange);
-        exchange.answer(
-                outlooks.foresee(request, exchange.deadlineNanos())
+    private void dryRun(Exchange exchange) {
+        ExplainRequest request = RequestParser.dryRun(exchange);
+        exchange.respond(
+                dryRuns.foresee(request, exchange.deadlineNanos())
                         .thenCombine(
                                 lookups.explainSubscriber(request.getSubscriberId(), exchange.deadlineNanos()),
-                                (outlook, explained) -> explained.with(outlook)),
+                                (dryRun, explained) -> explained.with(dryRun)),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }
 
-    private void whoHad(Exchange exchange) {
+    private void history(Exchange exchange) {
         Long at = time(exchange, "at");
         Long from = time(exchange, "from");
         Long to = time(exchange, "to");
@@ -80,21 +80,19 @@ public final class HistoryRoutes {
         String space = exchange.queryOrEmpty("space");
         boolean csv = exchange.format("csv").equals("csv");
         boolean reservations = exchange.flag("reservations");
-        long first = at != null ? at : from != null ? from : 0;
-        long end = at != null ? first + 1 : to != null ? to : Long.MAX_VALUE;
-        Requests.Past asked = new Requests.Past(exchange.path("ip"), space, first, end);
-        exchange.answer(lookups.whoHad(asked, exchange.freshness(), exchange.deadlineNanos()), found -> {
-            WhoHadResponse past = HistoryMapper.response(found);
+        long fromMillis = at != null ? at : from != null ? from : 0;
+        long toMillis = at != null ? fromMillis + 1 : to != null ? to : Long.MAX_VALUE;
+        Requests.Past query = new Requests.Past(exchange.path("ip"), space, fromMillis, toMillis);
+        exchange.respond(lookups.whoHad(query, exchange.freshness(), exchange.deadlineNanos()), found -> {
+            WhoHadResponse history = HistoryMapper.response(found);
             exchange.asOf(found.asOf());
             if (csv) {
-                HistoryTable table = reservations ? HistoryTable.reservations(past) : HistoryTable.tenures(past);
-                exchange.header("X-Nexus-Truncated", Boolean.toString(past.getTruncated()));
+                HistoryTable table = reservations ? HistoryTable.reservations(history) : HistoryTable.tenures(history);
+                exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
                 exchange.text(
-                        200,
-                        AllocationTable.CONTENT_TYPE,
-                        table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
+                        200, AllocationCsv.CONTENT_TYPE, table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
             } else {
-                exchange.json(200, json(past));
+                exchange.json(200, json(history));
             }
         });
     }
@@ -112,29 +110,30 @@ public final class HistoryRoutes {
         }
     }
 
-    private static ObjectNode json(WhoHadResponse past) {
+    private static ObjectNode json(WhoHadResponse history) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        fill(json.putArray("tenures"), HistoryTable.tenures(past));
-        fill(json.putArray("reservations"), HistoryTable.reservations(past));
+        addRows(json.putArray("tenures"), HistoryTable.tenures(history));
+        addRows(json.putArray("reservations"), HistoryTable.reservations(history));
         ArrayNode read = json.putArray("as_of");
-        past.getAsOfList().forEach(row -> read.add(ProtoJson.of(row)));
-        if (past.getKnownFromMs() > 0) {
-            json.put("known_from", Instant.ofEpochMilli(past.getKnownFromMs()).toString());
+        history.getAsOfList().forEach(row -> read.add(ProtoJson.of(row)));
+        if (history.getKnownFromMs() > 0) {
+            json.put(
+                    "known_from", Instant.ofEpochMilli(history.getKnownFromMs()).toString());
         }
-        return json.put("count", past.getTenuresCount())
-                .put("truncated", past.getTruncated())
-                .put("answered_by", past.getAnsweredBy());
+        return json.put("count", history.getTenuresCount())
+                .put("truncated", history.getTruncated())
+                .put("answered_by", history.getAnsweredBy());
     }
 
-    private static void fill(ArrayNode list, HistoryTable table) {
+    private static void addRows(ArrayNode list, HistoryTable table) {
         for (List<Object> row : table.rows()) {
-            ObjectNode one = list.addObject();
+            ObjectNode entry = list.addObject();
             for (int i = 0; i < row.size(); i++) {
                 Object value = row.get(i);
                 if (value instanceof Number number) {
-                    one.put(table.columns().get(i), number.longValue());
+                    entry.put(table.columns().get(i), number.longValue());
                 } else if (!value.equals("")) {
-                    one.put(table.columns().get(i), value.toString());
+                    entry.put(table.columns().get(i), value.toString());
                 }
             }
         }

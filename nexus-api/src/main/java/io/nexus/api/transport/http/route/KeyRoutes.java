@@ -30,16 +30,16 @@ public final class KeyRoutes {
             throw Problem.field("prefix", "cannot be combined with key").exception();
         }
         if (key != null) {
-            exchange.answer(keyspace.get(key), found -> found(exchange, found));
+            exchange.respond(keyspace.get(key), found -> sendKey(exchange, found));
         } else {
 
-            exchange.answer(
-                    keyspace.list(prefix, size(exchange), exchange.queryOrEmpty("page_token")),
+            exchange.respond(
+                    keyspace.list(prefix, pageSize(exchange), exchange.queryOrEmpty("page_token")),
                     listing -> exchange.json(200, listing(listing)));
         }
     }
 
-    private static int size(Exchange exchange) {
+    private static int pageSize(Exchange exchange) {
         String size = exchange.query("page_size");
         if (size != null && !size.matches("[0-9]{1,9}")) {
             throw Problem.field("page_size", "must be a whole number").exception();
@@ -48,14 +48,14 @@ public final class KeyRoutes {
     }
 
     /** A missing key is reported from this node's replica alone, so a 404 also states the replica's staleness. */
-    private static void found(Exchange exchange, Keyspace.Found found) {
+    private static void sendKey(Exchange exchange, Keyspace.Found found) {
         JsonNode value = found.json();
         ObjectNode json =
                 JsonNodeFactory.instance.objectNode().put("key", found.key()).put("found", value != null);
         if (value != null) {
             json.set("value", value);
         }
-        exchange.json(value == null ? 404 : 200, freshness(json, found.asOf(), found.answeredBy()));
+        exchange.json(value == null ? 404 : 200, withFreshness(json, found.asOf(), found.answeredBy()));
     }
 
     private static ObjectNode listing(Keyspace.Listing listing) {
@@ -70,10 +70,10 @@ public final class KeyRoutes {
         if (!listing.next().isEmpty()) {
             json.put("next_page_token", listing.next());
         }
-        return freshness(json, listing.asOf(), listing.answeredBy());
+        return withFreshness(json, listing.asOf(), listing.answeredBy());
     }
 
-    private static ObjectNode freshness(ObjectNode json, List<ReadPosition> asOf, String answeredBy) {
+    private static ObjectNode withFreshness(ObjectNode json, List<ReadPosition> asOf, String answeredBy) {
         ArrayNode rows = json.putArray("as_of");
         asOf.forEach(row -> rows.add(ProtoJson.of(ProtoMapper.asOf(row))));
         return json.put("answered_by", answeredBy);

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class LookupShortcut extends Handler.Wrapper {
     public static final String ROUTE = "/api/v1/allocations/{subscriber}";
     /** The request attribute that holds the future of a lookup started here. */
-    static final String BEGUN = "nexus.lookup";
+    static final String LOOKUP_ATTRIBUTE = "nexus.lookup";
 
-    private static final String PARENT = "/api/v1/allocations/";
-    private static final Freshness ANY = new Freshness("", 0, false);
+    private static final String PATH_PREFIX = "/api/v1/allocations/";
+    private static final Freshness ANY_FRESHNESS = new Freshness("", 0, false);
 
     /** Caches the encoded position, which lookups within the same millisecond share. */
     private final LastValueCache<List<ReadPosition>, String> positions = new LastValueCache<>(ReadPosition::position);
@@ -61,10 +61,11 @@ public final class LookupShortcut extends Handler.Wrapper {
             return super.handle(request, response, callback);
         }
         long startNanos = System.nanoTime();
-        CompletableFuture<Found> lookup = lookups.bySubscriber(subscriber, null, ANY, startNanos + timeout.toNanos());
-        boolean isAtHand = lookup.isDone() && !lookup.isCompletedExceptionally();
-        if (!isAtHand || lookup.join().holdings().isEmpty()) {
-            request.setAttribute(BEGUN, lookup);
+        CompletableFuture<Found> lookup =
+                lookups.bySubscriber(subscriber, null, ANY_FRESHNESS, startNanos + timeout.toNanos());
+        boolean isImmediate = lookup.isDone() && !lookup.isCompletedExceptionally();
+        if (!isImmediate || lookup.join().holdings().isEmpty()) {
+            request.setAttribute(LOOKUP_ATTRIBUTE, lookup);
             return super.handle(request, response, callback);
         }
         write(lookup.join(), response, callback);
@@ -79,28 +80,28 @@ public final class LookupShortcut extends Handler.Wrapper {
     private static @Nullable String subscriber(Request request) {
         String path = request.getHttpURI().getPath();
         boolean isPlain = path != null
-                && path.length() > PARENT.length()
-                && path.startsWith(PARENT)
-                && path.indexOf('/', PARENT.length()) < 0
+                && path.length() > PATH_PREFIX.length()
+                && path.startsWith(PATH_PREFIX)
+                && path.indexOf('/', PATH_PREFIX.length()) < 0
                 && path.indexOf('%') < 0
                 && path.equals(Request.getPathInContext(request)) // no dot segments or path parameters
                 && request.getMethod().equals("GET")
                 && request.getHttpURI().getQuery() == null
-                && !request.getHeaders().contains(Exchange.TOKEN)
+                && !request.getHeaders().contains(Exchange.TOKEN_HEADER)
                 && !request.getHeaders().contains(HttpHeader.CONTENT_LENGTH)
                 && !request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
-        return isPlain ? path.substring(PARENT.length()) : null;
+        return isPlain ? path.substring(PATH_PREFIX.length()) : null;
     }
 
     private void write(Found found, Response response, Callback callback) {
         AllocationView newest = found.holdings().get(0);
-        long staleness = found.stalenessMillis();
+        long stalenessMillis = found.stalenessMillis();
         String position = positions.of(found.asOf());
-        ObjectNode body = ApiV1Json.allocation(newest, pools::owner).setAll(ApiV1Json.asOf(staleness, position));
+        ObjectNode body = ApiV1Json.allocation(newest, pools::owner).setAll(ApiV1Json.asOf(stalenessMillis, position));
         HttpFields.Mutable headers = response.getHeaders();
         headers.put(HttpHeader.CONTENT_TYPE, Exchange.JSON);
-        headers.put(Exchange.STALENESS, staleness);
-        headers.put(Exchange.POSITION, position);
+        headers.put(Exchange.STALENESS_HEADER, stalenessMillis);
+        headers.put(Exchange.POSITION_HEADER, position);
         response.setStatus(200);
         response.write(true, ByteBuffer.wrap(body.toString().getBytes(StandardCharsets.UTF_8)), callback);
     }

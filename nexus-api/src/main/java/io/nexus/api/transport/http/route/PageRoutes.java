@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PageRoutes {
     public static final String FOLDER = "/io/nexus/api/http/page/";
-    private static final String FIRST = "index.html";
-    private static final Pattern NAME = Pattern.compile("[a-z]{1,30}\\.(css|js|svg)");
-    private static final Map<String, String> TYPES = Map.of(
+    private static final String INDEX_FILE = "index.html";
+    private static final Pattern ASSET_NAME = Pattern.compile("[a-z]{1,30}\\.(css|js|svg)");
+    private static final Map<String, String> CONTENT_TYPES = Map.of(
             "html", "text/html;charset=utf-8",
             "css", "text/css;charset=utf-8",
             "js", "text/javascript;charset=utf-8",
@@ -30,7 +30,7 @@ public final class PageRoutes {
     /**
      * The page may load resources only from this node, and no other site may frame it, because it shows operator data.
      */
-    private static final String POLICY =
+    private static final String CONTENT_SECURITY_POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'";
 
     private final Map<String, PageFile> files = new ConcurrentHashMap<>();
@@ -38,34 +38,34 @@ public final class PageRoutes {
     /**
      * A cached file.
      *
-     * @param tag the ETag, which is weak because the same content is also sent compressed
+     * @param etag the ETag, which is weak because the same content is also sent compressed
      */
-    private record PageFile(String type, String text, String tag) {}
+    private record PageFile(String type, String text, String etag) {}
 
     public void register(Routes routes) {
-        routes.get("/", exchange -> answer(exchange, FIRST));
+        routes.get("/", exchange -> sendFile(exchange, INDEX_FILE));
         routes.get("/page/{file}", exchange -> {
-            Matcher name = NAME.matcher(exchange.path("file"));
+            Matcher name = ASSET_NAME.matcher(exchange.path("file"));
             if (!name.matches()) {
                 throw new NotFoundResponse();
             }
-            answer(exchange, name.group());
+            sendFile(exchange, name.group());
         });
     }
 
-    private void answer(Exchange exchange, String name) {
-        PageFile known = files.get(name);
-        PageFile file = known == null ? read(name) : known;
+    private void sendFile(Exchange exchange, String name) {
+        PageFile cached = files.get(name);
+        PageFile file = cached == null ? read(name) : cached;
         if (file == null) {
             throw new NotFoundResponse();
         }
         files.put(name, file);
-        exchange.header("ETag", file.tag);
+        exchange.header("ETag", file.etag);
         exchange.header("Cache-Control", "no-cache"); // revalidate: a restart may bring a new version
-        exchange.header("Content-Security-Policy", POLICY);
+        exchange.header("Content-Security-Policy", CONTENT_SECURITY_POLICY);
         exchange.header("X-Content-Type-Options", "nosniff");
         exchange.header("Referrer-Policy", "no-referrer"); // the page's URLs contain subscriber ids
-        if (exchange.requestHeaders("If-None-Match").stream().anyMatch(tags -> tags.contains(file.tag))) {
+        if (exchange.requestHeaders("If-None-Match").stream().anyMatch(tags -> tags.contains(file.etag))) {
             exchange.empty(304);
         } else {
             exchange.text(200, file.type, file.text);
@@ -78,9 +78,9 @@ public final class PageRoutes {
                 return null;
             }
             byte[] bytes = in.readAllBytes();
-            String ending = name.substring(name.indexOf('.') + 1);
+            String extension = name.substring(name.indexOf('.') + 1);
             return new PageFile(
-                    Objects.requireNonNull(TYPES.get(ending), ending),
+                    Objects.requireNonNull(CONTENT_TYPES.get(extension), extension),
                     new String(bytes, StandardCharsets.UTF_8),
                     "W/\"" + UUID.nameUUIDFromBytes(bytes) + '"');
         } catch (IOException e) {

@@ -39,24 +39,27 @@ import org.slf4j.LoggerFactory;
 public final class QueryRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(QueryRoutes.class);
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})([smhd]?)");
-    private static final Map<String, String> SPELLING = Map.of("expiring_within_seconds", "within");
+    private static final Map<String, String> FIELD_NAMES = Map.of("expiring_within_seconds", "within");
 
     private final Queries queries;
-    private final BngReleaseService gateways;
+    private final BngReleaseService bngReleases;
     private final PoolService pools;
 
-    public QueryRoutes(Queries queries, BngReleaseService gateways, PoolService pools) {
+    public QueryRoutes(Queries queries, BngReleaseService bngReleases, PoolService pools) {
         this.queries = queries;
-        this.gateways = gateways;
+        this.bngReleases = bngReleases;
         this.pools = pools;
     }
 
-    public void register(Routes all) {
-        Routes routes = all.spelling(SPELLING);
-        routes.get("/api/v1/pools/{id}/allocations", exchange -> list(exchange, exchange.path("id"), within(exchange)));
+    public void register(Routes baseRoutes) {
+        Routes routes = baseRoutes.withFieldNames(FIELD_NAMES);
         routes.get(
-                "/api/v1/allocations", exchange -> list(exchange, exchange.queryOrEmpty("pool_id"), within(exchange)));
-        routes.post("/api/v1/gateways/{gateway}/release", this::release);
+                "/api/v1/pools/{id}/allocations",
+                exchange -> list(exchange, exchange.path("id"), withinSeconds(exchange)));
+        routes.get(
+                "/api/v1/allocations",
+                exchange -> list(exchange, exchange.queryOrEmpty("pool_id"), withinSeconds(exchange)));
+        routes.post("/api/v1/gateways/{gateway}/release", this::releaseBng);
     }
 
     /**
@@ -68,10 +71,10 @@ public final class QueryRoutes {
     }
 
     void expiring(Exchange exchange) {
-        list(exchange, exchange.queryOrEmpty("pool_id"), within(exchange));
+        list(exchange, exchange.queryOrEmpty("pool_id"), withinSeconds(exchange));
     }
 
-    private static long within(Exchange exchange) {
+    private static long withinSeconds(Exchange exchange) {
         String text = exchange.query("within");
         if (text == null) {
             return 0;
@@ -81,28 +84,28 @@ public final class QueryRoutes {
             throw Problem.field("within", "must be a duration such as 90s, 30m, 12h or 7d")
                     .exception();
         }
-        long unit = switch (matcher.group(2)) {
+        long unitSeconds = switch (matcher.group(2)) {
             case "m" -> 60;
             case "h" -> 3_600;
             case "d" -> 86_400;
             default -> 1;
         };
-        return Long.parseLong(matcher.group(1)) * unit;
+        return Long.parseLong(matcher.group(1)) * unitSeconds;
     }
 
     private void list(Exchange exchange, String poolId, long withinSeconds) {
         AllocationFilter filter = AllocationFilter.of(
                 poolId, exchange.queryOrEmpty("gateway_id"), exchange.queryOrEmpty("circuit_id"), withinSeconds);
-        String token = exchange.queryOrEmpty("page_token");
+        String pageToken = exchange.queryOrEmpty("page_token");
         String format = exchange.format("jsonl", "csv");
         if (!format.equals("json")) {
-            stream(exchange, filter, token, format.equals("csv"));
+            stream(exchange, filter, pageToken, format.equals("csv"));
         } else {
-            long size = exchange.whole("page_size");
-            exchange.answer(
+            long size = exchange.integer("page_size");
+            exchange.respond(
                     queries.list(
                             filter,
-                            new Queries.Place((int) Math.max(-1, Math.min(size, Integer.MAX_VALUE)), token),
+                            new Queries.Place((int) Math.max(-1, Math.min(size, Integer.MAX_VALUE)), pageToken),
                             exchange.freshness(),
                             exchange.deadlineNanos()),
                     listing -> {
@@ -122,49 +125,49 @@ public final class QueryRoutes {
         return json.put("answered_by", listing.answeredBy());
     }
 
-    private void stream(Exchange exchange, AllocationFilter filter, String token, boolean isTable) {
-        try (AllocationStream stream = opened(exchange, filter, token)) {
+    private void stream(Exchange exchange, AllocationFilter filter, String pageToken, boolean isCsv) {
+        try (AllocationStream stream = openStream(exchange, filter, pageToken)) {
             exchange.asOf(stream.asOf());
-            OutputStream out = exchange.stream(isTable ? AllocationTable.CONTENT_TYPE : Exchange.JSON_LINES);
-            write(out, isTable ? AllocationTable.HEAD : "");
+            OutputStream out = exchange.stream(isCsv ? AllocationCsv.CONTENT_TYPE : Exchange.JSON_LINES);
+            write(out, isCsv ? AllocationCsv.HEADER : "");
             try {
-                send(stream, out, isTable ? AllocationTable::line : this::line);
+                send(stream, out, isCsv ? AllocationCsv::line : this::line);
             } catch (CompletionException e) {
                 Problem problem = Problems.of(e);
-                write(out, isTable ? AllocationTable.failure(problem) : failure(problem));
+                write(out, isCsv ? AllocationCsv.errorLine(problem) : errorLine(problem));
             }
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("Client disconnected during an allocation listing");
         }
     }
 
-    private AllocationStream opened(Exchange exchange, AllocationFilter filter, String token) {
+    private AllocationStream openStream(Exchange exchange, AllocationFilter filter, String pageToken) {
         try {
-            return queries.stream(filter, token, exchange.freshness(), exchange.deadlineNanos())
+            return queries.stream(filter, pageToken, exchange.freshness(), exchange.deadlineNanos())
                     .join();
         } catch (CompletionException e) {
             throw Problems.of(e).exception();
         }
     }
 
-    private static void send(AllocationStream stream, OutputStream out, Function<AllocationView, String> text)
+    private static void send(AllocationStream stream, OutputStream out, Function<AllocationView, String> formatter)
             throws IOException {
-        String next;
+        String nextPageToken;
         do {
             Listing page = stream.next().join();
-            for (AllocationView holding : page.holdings()) {
-                write(out, text.apply(holding));
+            for (AllocationView view : page.holdings()) {
+                write(out, formatter.apply(view));
             }
             out.flush();
-            next = page.next();
-        } while (!next.isEmpty());
+            nextPageToken = page.next();
+        } while (!nextPageToken.isEmpty());
     }
 
-    private String line(AllocationView holding) {
-        return ApiV1Json.allocation(holding, pools::owner).toString() + '\n';
+    private String line(AllocationView view) {
+        return ApiV1Json.allocation(view, pools::owner).toString() + '\n';
     }
 
-    private static String failure(Problem problem) {
+    private static String errorLine(Problem problem) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("error", problem.message());
         return json.put("reason", problem.reason().name()).toString() + '\n';
     }
@@ -173,14 +176,14 @@ public final class QueryRoutes {
         out.write(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private void release(Exchange exchange) {
-        exchange.refuseParametersBut();
+    private void releaseBng(Exchange exchange) {
+        exchange.rejectParametersExcept();
         JsonFields body = exchange.optionalBody();
-        String poolId = body.given("pool_id");
-        String requestId = body.given("request_id");
-        body.refuseOthers(Set.of());
-        exchange.answer(
-                gateways.release(
+        String poolId = body.nonEmptyText("pool_id");
+        String requestId = body.nonEmptyText("request_id");
+        body.rejectUnknownFields(Set.of());
+        exchange.respond(
+                bngReleases.release(
                         exchange.path("gateway"),
                         poolId,
                         requestId,

@@ -26,11 +26,11 @@ public final class RadiusRoutes {
     }
 
     public void register(Routes routes) {
-        routes.post("/api/v1/radius/access", this::accept);
-        routes.post("/api/v1/radius/accounting", this::report);
+        routes.post("/api/v1/radius/access", this::access);
+        routes.post("/api/v1/radius/accounting", this::accounting);
     }
 
-    private void accept(Exchange exchange) {
+    private void access(Exchange exchange) {
         LoginOptions options = new LoginOptions(
                 ids(exchange.queryOrEmpty("pool_id")),
                 exchange.queryOrEmpty("space"),
@@ -38,7 +38,7 @@ public final class RadiusRoutes {
                 !Boolean.FALSE.equals(choice(exchange, "class", "true", "false")),
                 choice(exchange, "second_line", "reject", "allow"),
                 choice(exchange, "partial_login", "admit", "reject"));
-        exchange.answer(access.accept(packet(exchange, 0), options, exchange.deadlineNanos()), attributes -> {
+        exchange.respond(access.accept(packet(exchange, 0), options, exchange.deadlineNanos()), attributes -> {
             if (attributes.isEmpty() && options.acceptsUnmanaged()) {
                 exchange.empty(204);
             } else {
@@ -59,9 +59,9 @@ public final class RadiusRoutes {
         return value.equals(yes);
     }
 
-    private void report(Exchange exchange) {
-        RadiusPacket packet = packet(exchange, exchange.whole("received_at"));
-        exchange.answer(
+    private void accounting(Exchange exchange) {
+        RadiusPacket packet = packet(exchange, exchange.integer("received_at"));
+        exchange.respond(
                 accounting.report(packet, exchange.queryOrEmpty("space"), exchange.deadlineNanos()),
                 done -> exchange.empty(204));
     }
@@ -72,7 +72,7 @@ public final class RadiusRoutes {
         if (!source.isEmpty()) {
             attributes.put("Packet-Src-IP-Address", List.of(source));
         }
-        long eventSeconds = exchange.whole("event_at");
+        long eventSeconds = exchange.integer("event_at");
         if (eventSeconds != 0) {
             attributes.put("Event-Timestamp", List.of(Long.toString(eventSeconds)));
         }

@@ -29,23 +29,23 @@ public final class RecordRoutes {
     }
 
     public void register(Routes routes) {
-        record(routes, "/api/v1/subscribers/{id}", RecordKind.SUBSCRIBER);
-        record(routes, "/api/v1/subscribers/{id}/session", RecordKind.SESSION);
-        record(routes, "/api/v1/devices/{id}", RecordKind.DEVICE);
+        registerRecord(routes, "/api/v1/subscribers/{id}", RecordKind.SUBSCRIBER);
+        registerRecord(routes, "/api/v1/subscribers/{id}/session", RecordKind.SESSION);
+        registerRecord(routes, "/api/v1/devices/{id}", RecordKind.DEVICE);
         routes.get("/api/v1/subscribers", exchange -> list(exchange, RecordKind.SUBSCRIBER, "subscribers"));
         routes.get("/api/v1/sessions", exchange -> list(exchange, RecordKind.SESSION, "sessions"));
         routes.get("/api/v1/devices", exchange -> list(exchange, RecordKind.DEVICE, "devices"));
         routes.get("/api/v1/conflicts", this::conflicts);
     }
 
-    private void record(Routes routes, String path, RecordKind kind) {
+    private void registerRecord(Routes routes, String path, RecordKind kind) {
         routes.get(path, exchange -> get(exchange, kind));
         routes.put(path, exchange -> put(exchange, kind));
         routes.delete(path, exchange -> delete(exchange, kind));
     }
 
     private void get(Exchange exchange, RecordKind kind) {
-        exchange.answer(
+        exchange.respond(
                 records.read(kind, exchange.path("id"), Exchange.versionOf(exchange.queryOrEmpty("at_least"))),
                 read -> {
                     ObjectNode asOf = exchange.asOf(List.of(read.asOf()));
@@ -63,27 +63,32 @@ public final class RecordRoutes {
         JsonFields body = exchange.body();
         Map<String, Object> fields = fields(kind, body);
         if (kind != RecordKind.SESSION) { // BNGs write sessions, and may add fields of their own
-            body.refuseOthers(RecordJson.SHOWN);
+            body.rejectUnknownFields(RecordJson.SHOWN);
         }
-        exchange.answer(
-                records.put(kind, exchange.path("id"), fields, ifMatch(exchange), exchange.deadlineNanos()), done -> {
+        exchange.respond(
+                records.put(kind, exchange.path("id"), fields, expectedVersion(exchange), exchange.deadlineNanos()),
+                done -> {
                     exchange.etag(done.view().version().text());
                     exchange.json(done.created() ? 201 : 200, RecordJson.of(done.view()));
                 });
     }
 
     private void delete(Exchange exchange, RecordKind kind) {
-        exchange.answer(
-                records.delete(kind, exchange.path("id"), ifMatch(exchange), exchange.deadlineNanos()), version -> {
+        exchange.respond(
+                records.delete(kind, exchange.path("id"), expectedVersion(exchange), exchange.deadlineNanos()),
+                version -> {
                     exchange.etag(version.text());
                     exchange.empty(204);
                 });
     }
 
     private void list(Exchange exchange, RecordKind kind, String name) {
-        exchange.answer(
+        exchange.respond(
                 records.list(
-                        kind, exchange.queryOrEmpty("prefix"), exchange.queryOrEmpty("after"), exchange.whole("limit")),
+                        kind,
+                        exchange.queryOrEmpty("prefix"),
+                        exchange.queryOrEmpty("after"),
+                        exchange.integer("limit")),
                 page -> {
                     ObjectNode json = JsonNodeFactory.instance.objectNode();
                     ArrayNode list = json.putArray(name);
@@ -94,7 +99,7 @@ public final class RecordRoutes {
     }
 
     private void conflicts(Exchange exchange) {
-        exchange.answer(records.conflicts(exchange.whole("limit")), conflicts -> {
+        exchange.respond(records.conflicts(exchange.integer("limit")), conflicts -> {
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             ArrayNode list = json.putArray("conflicts");
             conflicts.forEach(conflict -> list.add(ProtoJson.of(RecordMapper.conflict(conflict))));
@@ -113,14 +118,14 @@ public final class RecordRoutes {
     private static Object value(RecordField field, JsonFields body) {
         return switch (field.type()) {
             case TEXT, SUBSCRIBER, MAC -> body.text(field.name());
-            case COUNT -> body.whole(field.name());
+            case COUNT -> body.integer(field.name());
             case TIME -> RecordJson.seconds(field.name(), body.text(field.name()));
-            case MAP -> body.textByName(field.name());
+            case MAP -> body.textMap(field.name());
         };
     }
 
     /** Returns the version that a write expects, or an empty string for an unconditional write. */
-    private static String ifMatch(Exchange exchange) {
+    private static String expectedVersion(Exchange exchange) {
         if (exchange.requiresAbsence()) {
             return RecordService.NONE;
         }

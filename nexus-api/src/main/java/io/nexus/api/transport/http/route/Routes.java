@@ -16,11 +16,11 @@ import java.util.function.Consumer;
  */
 public final class Routes {
     /** The request attribute that holds the matched route, for metrics. */
-    public static final String ROUTE = "nexus.route";
+    public static final String ROUTE_ATTRIBUTE = "nexus.route";
 
     private final RoutesConfig routes;
-    private final Terms terms;
-    private final Map<String, String> spelling;
+    private final Settings settings;
+    private final Map<String, String> fieldNames;
 
     /**
      * The settings that all requests share.
@@ -28,55 +28,55 @@ public final class Routes {
      * @param executor renders asynchronous responses, because the threads that complete the futures must not wait for a
      *     slow client
      */
-    public record Terms(Duration timeout, Executor executor, BodyReader bodies) {}
+    public record Settings(Duration timeout, Executor executor, BodyReader bodies) {}
 
-    public Routes(RoutesConfig routes, Terms terms) {
-        this(routes, terms, Map.of());
+    public Routes(RoutesConfig routes, Settings settings) {
+        this(routes, settings, Map.of());
     }
 
-    private Routes(RoutesConfig routes, Terms terms, Map<String, String> spelling) {
+    private Routes(RoutesConfig routes, Settings settings, Map<String, String> fieldNames) {
         this.routes = routes;
-        this.terms = terms;
-        this.spelling = spelling;
+        this.settings = settings;
+        this.fieldNames = fieldNames;
     }
 
     /** Returns a registrar whose error responses use the given names for fields of {@code nexus.v1}. */
-    Routes spelling(Map<String, String> names) {
-        return new Routes(routes, terms, names);
+    Routes withFieldNames(Map<String, String> names) {
+        return new Routes(routes, settings, names);
     }
 
     /** Registers the handler for GET and for HEAD, which returns the same status and headers. */
-    void get(String path, Consumer<Exchange> action) {
-        add(HandlerType.GET, path, action);
-        add(HandlerType.HEAD, path, action);
+    void get(String path, Consumer<Exchange> handler) {
+        add(HandlerType.GET, path, handler);
+        add(HandlerType.HEAD, path, handler);
     }
 
-    void post(String path, Consumer<Exchange> action) {
-        add(HandlerType.POST, path, action);
+    void post(String path, Consumer<Exchange> handler) {
+        add(HandlerType.POST, path, handler);
     }
 
-    void put(String path, Consumer<Exchange> action) {
-        add(HandlerType.PUT, path, action);
+    void put(String path, Consumer<Exchange> handler) {
+        add(HandlerType.PUT, path, handler);
     }
 
-    void patch(String path, Consumer<Exchange> action) {
-        add(HandlerType.PATCH, path, action);
+    void patch(String path, Consumer<Exchange> handler) {
+        add(HandlerType.PATCH, path, handler);
     }
 
-    void delete(String path, Consumer<Exchange> action) {
-        add(HandlerType.DELETE, path, action);
+    void delete(String path, Consumer<Exchange> handler) {
+        add(HandlerType.DELETE, path, handler);
     }
 
-    private void add(HandlerType method, String path, Consumer<Exchange> action) {
-        routes.addHttpHandler(method, path, context -> run(context, path, action));
+    private void add(HandlerType method, String path, Consumer<Exchange> handler) {
+        routes.addHttpHandler(method, path, context -> run(context, path, handler));
     }
 
-    private void run(Context context, String path, Consumer<Exchange> action) {
-        context.attribute(ROUTE, path);
-        Exchange exchange = new Exchange(context, terms, spelling);
+    private void run(Context context, String path, Consumer<Exchange> handler) {
+        context.attribute(ROUTE_ATTRIBUTE, path);
+        Exchange exchange = new Exchange(context, settings, fieldNames);
         try {
             exchange.requireDecodableQuery();
-            action.accept(exchange);
+            handler.accept(exchange);
         } catch (ProblemException e) {
             exchange.fail(Problems.of(e));
         }

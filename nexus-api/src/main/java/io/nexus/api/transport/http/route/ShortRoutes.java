@@ -37,16 +37,16 @@ public final class ShortRoutes {
     }
 
     private void allocate(Exchange exchange) {
-        AllocateRequest request = JsonRequests.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.answer(allocations.allocate(request, exchange.deadlineNanos()), granted -> {
+        AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
+        exchange.respond(allocations.allocate(request, exchange.deadlineNanos()), granted -> {
             exchange.token(granted.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
         });
     }
 
     private void offer(Exchange exchange) {
-        AllocateRequest request = JsonRequests.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
-        exchange.answer(allocations.offer(request, exchange.deadlineNanos()), granted -> {
+        AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl_seconds", "prefix_length");
+        exchange.respond(allocations.offer(request, exchange.deadlineNanos()), granted -> {
             exchange.token(granted.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(granted)));
         });
@@ -54,8 +54,8 @@ public final class ShortRoutes {
 
     private void confirm(Exchange exchange) {
         JsonFields body = exchange.body();
-        ConfirmRequest request = JsonRequests.confirm(exchange, body.text("subscriber_id"), body, "ttl_seconds");
-        exchange.answer(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
+        ConfirmRequest request = RequestParser.confirm(exchange, body.text("subscriber_id"), body, "ttl_seconds");
+        exchange.respond(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
             exchange.token(confirmed.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(confirmed)));
         });
@@ -63,8 +63,8 @@ public final class ShortRoutes {
 
     private void decline(Exchange exchange) {
         JsonFields body = exchange.body();
-        ReleaseRequest request = JsonRequests.release(exchange, body.text("subscriber_id"), body);
-        exchange.answer(allocations.decline(request, exchange.deadlineNanos()), declined -> {
+        ReleaseRequest request = RequestParser.release(exchange, body.text("subscriber_id"), body);
+        exchange.respond(allocations.decline(request, exchange.deadlineNanos()), declined -> {
             exchange.token(declined.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(declined)));
         });
@@ -72,8 +72,8 @@ public final class ShortRoutes {
 
     private void release(Exchange exchange) {
         JsonFields body = exchange.body();
-        ReleaseRequest request = JsonRequests.release(exchange, body.text("subscriber_id"), body);
-        exchange.answer(allocations.release(request, exchange.deadlineNanos()), released -> {
+        ReleaseRequest request = RequestParser.release(exchange, body.text("subscriber_id"), body);
+        exchange.respond(allocations.release(request, exchange.deadlineNanos()), released -> {
             exchange.token(released.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(released)));
         });
@@ -85,15 +85,15 @@ public final class ShortRoutes {
                 .setSubscriberId(body.text("subscriber_id"))
                 .setPoolId(body.text("pool_id"))
                 .setDuid(body.text("duid"))
-                .setIaid(JsonRequests.iaid(body))
-                .setTtlSeconds(body.whole("ttl_seconds"))
+                .setIaid(RequestParser.iaid(body))
+                .setTtlSeconds(body.integer("ttl_seconds"))
                 .setRequestId(body.text("request_id"))
-                .setGeneration(body.whole("generation"))
+                .setGeneration(body.integer("generation"))
                 .setGatewayId(body.text("gateway_id"))
                 .setCircuitId(body.text("circuit_id"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
-        exchange.answer(allocations.renew(request, exchange.deadlineNanos()), renewed -> {
+        exchange.respond(allocations.renew(request, exchange.deadlineNanos()), renewed -> {
             exchange.token(renewed.token());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(renewed)));
         });
@@ -107,11 +107,11 @@ public final class ShortRoutes {
                     .exception();
         }
         String space = exchange.queryOrEmpty("space");
-        CompletableFuture<Found> answer = !subscriber.isEmpty()
+        CompletableFuture<Found> result = !subscriber.isEmpty()
                 ? lookups.bySubscriber(
                         subscriber, exchange.query("pool_id"), exchange.freshness(), exchange.deadlineNanos())
                 : lookups.byAddress(ip, space, exchange.freshness(), exchange.deadlineNanos());
-        exchange.answer(answer, found -> {
+        exchange.respond(result, found -> {
             exchange.asOf(found.asOf());
             exchange.json(200, ProtoJson.of(ProtoMapper.response(found)));
         });

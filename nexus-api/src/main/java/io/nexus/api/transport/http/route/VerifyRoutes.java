@@ -28,7 +28,7 @@ public final class VerifyRoutes {
     }
 
     private void start(Exchange exchange) {
-        List<Integer> segments = exchange.optionalBody().wholes("segments").stream()
+        List<Integer> segments = exchange.optionalBody().integerList("segments").stream()
                 .map(segment -> (int) Math.max(-1, Math.min(segment, Integer.MAX_VALUE)))
                 .toList();
         verifications.start(segments);

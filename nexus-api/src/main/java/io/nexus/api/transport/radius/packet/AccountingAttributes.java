@@ -67,7 +67,7 @@ final class AccountingAttributes {
     static long eventSeconds(RadiusPacket packet) {
         Matcher date = DATE.matcher(packet.text("Event-Timestamp"));
         if (!date.matches()) {
-            return packet.whole("Event-Timestamp");
+            return packet.integer("Event-Timestamp");
         }
         try {
             ZoneOffset offset = date.group(2) == null ? ZoneOffset.UTC : ZoneOffset.of(date.group(2));

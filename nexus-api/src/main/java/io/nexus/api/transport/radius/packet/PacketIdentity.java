@@ -15,7 +15,7 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
 
     /** Throws a {@code ProblemException} for an invalid {@code gateway_id} parameter. */
     public static PacketIdentity of(RadiusPacket packet) {
-        Attachment attachment = RequestValidator.attachment(packet.gateway(), packet.circuit());
+        Attachment attachment = RequestValidator.attachment(packet.bngId(), packet.circuit());
         String mac = packet.mac();
         AccessLine line = new AccessLine(
                 mac.isEmpty() ? 0 : HexFormat.fromHexDigitsToLong(mac.replace(":", "")),
@@ -51,9 +51,9 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
     private static Bng bng(RadiusPacket packet) {
         String name = AttributeText.abbreviate(packet.nasName(), Bng.COMPONENT_BYTES_MAX);
         Bng bng = new Bng(name, packet.nasIpv4(), packet.nasIpv6(), packet.source());
-        boolean isOwnLabel = packet.gateway().isEmpty()
-                || bng.hasLabel(packet.gateway())
-                || packet.gateway().equals(packet.text("NAS-IPv6-Address"));
-        return isOwnLabel ? bng : Bng.named(packet.gateway());
+        boolean isOwnLabel = packet.bngId().isEmpty()
+                || bng.hasLabel(packet.bngId())
+                || packet.bngId().equals(packet.text("NAS-IPv6-Address"));
+        return isOwnLabel ? bng : Bng.named(packet.bngId());
     }
 }

@@ -17,22 +17,23 @@ import java.util.Map;
  *
  * @param attributes the undecoded values by their names in the FreeRADIUS dictionaries; see {@link #values}
  * @param subscriber the subscriber id; if empty, it is taken from User-Name
- * @param gateway the id of the sending BNG; if empty, it is taken from NAS-Identifier or the NAS address
+ * @param bngId the id of the sending BNG; if empty, it is taken from NAS-Identifier or the NAS address
  * @param receivedSeconds the Unix time at which the RADIUS server received the packet, by its own clock; 0 if unknown
  */
 public record RadiusPacket(
-        Map<String, List<String>> attributes, String subscriber, String gateway, long receivedSeconds) {
-    private static final List<String> GATEWAYS = List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
+        Map<String, List<String>> attributes, String subscriber, String bngId, long receivedSeconds) {
+    private static final List<String> BNG_ID_ATTRIBUTES =
+            List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
     private static final long GIGAWORD = 1L << 32;
     /** A RADIUS server abandons a request sooner, so a packet that seems older indicates a wrong clock. */
-    private static final long UNDER_WAY_SECONDS_MAX = 120;
+    private static final long IN_FLIGHT_SECONDS_MAX = 120;
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
     public RadiusPacket {
         attributes = Map.copyOf(attributes);
         subscriber = subscriber.isEmpty() ? AttributeText.decode(first(attributes, "User-Name")) : subscriber;
-        gateway = gateway.isEmpty() ? gatewayLabel(attributes) : gateway;
+        bngId = bngId.isEmpty() ? bngLabel(attributes) : bngId;
     }
 
     /** Returns this packet, or fails with INVALID_FIELD if it names no subscriber. */
@@ -79,7 +80,7 @@ public record RadiusPacket(
     }
 
     /** Returns a numeric attribute; 0 if it is absent or not a number. */
-    public long whole(String name) {
+    public long integer(String name) {
         String text = text(name);
         return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
     }
@@ -90,12 +91,12 @@ public record RadiusPacket(
      */
     public long receivedMillis(long nowMillis) {
         long secondsAgo = nowMillis / MILLIS_PER_SECOND - receivedSeconds;
-        return secondsAgo < 0 || secondsAgo > UNDER_WAY_SECONDS_MAX ? nowMillis : receivedSeconds * MILLIS_PER_SECOND;
+        return secondsAgo < 0 || secondsAgo > IN_FLIGHT_SECONDS_MAX ? nowMillis : receivedSeconds * MILLIS_PER_SECOND;
     }
 
     /** Returns a 64-bit octet counter, whose upper half RADIUS sends in a separate Gigawords attribute. */
     public long octets(String direction) {
-        return whole("Acct-" + direction + "-Gigawords") * GIGAWORD + whole("Acct-" + direction + "-Octets");
+        return integer("Acct-" + direction + "-Gigawords") * GIGAWORD + integer("Acct-" + direction + "-Octets");
     }
 
     /** The line for display, as the access node or else the BNG names it. It fits an {@link Attachment}. */
@@ -195,8 +196,8 @@ public record RadiusPacket(
     }
 
     /** The first name or address of the BNG that is printable and fits an {@link Attachment}. */
-    private static String gatewayLabel(Map<String, List<String>> attributes) {
-        for (String name : GATEWAYS) {
+    private static String bngLabel(Map<String, List<String>> attributes) {
+        for (String name : BNG_ID_ATTRIBUTES) {
             String text = AttributeText.identifier(first(attributes, name));
             if (!text.isEmpty()
                     && !AttributeText.isHex(text)

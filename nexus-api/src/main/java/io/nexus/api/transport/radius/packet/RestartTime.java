@@ -21,7 +21,7 @@ public record RestartTime(long millis, long latestMillis, boolean isStated) {
 
     public static RestartTime of(RadiusPacket packet, long nowMillis) {
         long received = packet.receivedMillis(nowMillis);
-        long delay = Math.min(packet.whole("Acct-Delay-Time"), received / MILLIS_PER_SECOND) * MILLIS_PER_SECOND;
+        long delay = Math.min(packet.integer("Acct-Delay-Time"), received / MILLIS_PER_SECOND) * MILLIS_PER_SECOND;
         long eventAge = received - packet.eventSeconds() * MILLIS_PER_SECOND;
         if (eventAge < 0 || eventAge > EVENT_AGE_MILLIS_MAX) {
             eventAge = 0;

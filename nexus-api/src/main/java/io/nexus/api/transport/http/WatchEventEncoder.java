@@ -17,49 +17,49 @@ import java.util.List;
  * {@code snapshot-end}, {@code put}, {@code delete}, {@code threshold}, {@code resync} and {@code end}. The event id is
  * the resume token, and heartbeats are comment lines. Stateless.
  */
-final class WatchText {
-    private WatchText() {}
+final class WatchEventEncoder {
+    private WatchEventEncoder() {}
 
-    static String of(WatchEvent event, String token) {
+    static String encode(WatchEvent event, String token) {
         StringBuilder out = new StringBuilder(256);
         if (event instanceof WatchEvent.Snapshot snapshot) {
-            snapshot.entries().forEach(entry -> event(out, "entry", entry(entry)));
+            snapshot.entries().forEach(entry -> appendEvent(out, "entry", entry(entry)));
         } else if (event instanceof WatchEvent.SnapshotEnd) {
-            id(out, token);
-            event(out, "snapshot-end", JsonNodeFactory.instance.objectNode());
+            appendId(out, token);
+            appendEvent(out, "snapshot-end", JsonNodeFactory.instance.objectNode());
         } else if (event instanceof WatchEvent.Changes changes) {
-            changes(out, changes.changes(), token);
+            appendChanges(out, changes.changes(), token);
         } else if (event instanceof WatchEvent.Progress progress) {
             out.append(": staleness_ms=").append(progress.stalenessMillis()).append('\n');
-            id(out, token); // a client stores an id without data but dispatches no event
+            appendId(out, token); // a client stores an id without data but dispatches no event
             out.append('\n');
         } else if (event instanceof WatchEvent.Resync resync) {
             out.append("id\n"); // clears the id: a client that reconnects mid-snapshot must start over
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             json.put("reason", resync.cause().name()).put("message", resync.message());
-            event(out, "resync", json.put("snapshot_follows", resync.snapshotFollows()));
+            appendEvent(out, "resync", json.put("snapshot_follows", resync.snapshotFollows()));
         }
         return out.toString();
     }
 
-    static String end(Problem why) {
+    static String encodeEnd(Problem problem) {
         StringBuilder out = new StringBuilder();
-        event(
+        appendEvent(
                 out,
                 "end",
                 JsonNodeFactory.instance
                         .objectNode()
-                        .put("reason", why.reason().name())
-                        .put("message", why.message()));
+                        .put("reason", problem.reason().name())
+                        .put("message", problem.message()));
         return out.toString();
     }
 
     /** Only the last change of a batch carries the resume token, because a watch cannot resume within a batch. */
-    private static void changes(StringBuilder out, List<WatchChange> changes, String token) {
+    private static void appendChanges(StringBuilder out, List<WatchChange> changes, String token) {
         for (int i = 0; i < changes.size(); i++) {
             WatchChange change = changes.get(i);
             if (i == changes.size() - 1) {
-                id(out, token);
+                appendId(out, token);
             }
             Watched now = change.after();
             Watched before = change.before();
@@ -70,7 +70,7 @@ final class WatchText {
             if (before != null) {
                 json.set("previous", value(before));
             }
-            event(out, now instanceof Watched.PoolThreshold ? "threshold" : now != null ? "put" : "delete", json);
+            appendEvent(out, now instanceof Watched.PoolThreshold ? "threshold" : now != null ? "put" : "delete", json);
         }
     }
 
@@ -89,9 +89,9 @@ final class WatchText {
         if (value instanceof Watched.Allocated held) {
             ObjectNode json = ApiV1Json.allocation(held.view());
             for (AddressConflict conflict : held.conflicts()) {
-                ObjectNode both = json.withArrayProperty("conflicts").addObject();
-                party(both.putObject("holder"), conflict.holder());
-                party(both.putObject("reporter"), conflict.reporter());
+                ObjectNode conflictJson = json.withArrayProperty("conflicts").addObject();
+                putParty(conflictJson.putObject("holder"), conflict.holder());
+                putParty(conflictJson.putObject("reporter"), conflict.reporter());
             }
             return json;
         } else if (value instanceof Watched.PoolConfig configured) {
@@ -108,17 +108,17 @@ final class WatchText {
         return ((Watched.Json) value).json();
     }
 
-    private static void party(ObjectNode json, AddressConflict.Party party) {
+    private static void putParty(ObjectNode json, AddressConflict.Party party) {
         json.put("subscriber_id", party.subscriber()).put("bng", party.bng()).put("session_id", party.sessionId());
     }
 
-    private static void id(StringBuilder out, String token) {
+    private static void appendId(StringBuilder out, String token) {
         if (!token.isEmpty()) {
             out.append("id: ").append(token).append('\n');
         }
     }
 
-    private static void event(StringBuilder out, String name, JsonNode json) {
+    private static void appendEvent(StringBuilder out, String name, JsonNode json) {
         out.append("event: ").append(name).append("\ndata: ").append(json).append("\n\n");
     }
 }

@@ -13,19 +13,19 @@ import java.util.Locale;
  * Writes allocations as CSV (RFC 4180) with the columns of {@code nexus export}, so that {@code nexus import} can read
  * the result.
  */
-final class AllocationTable {
+final class AllocationCsv {
     static final String CONTENT_TYPE = "text/csv; charset=utf-8";
-    static final String HEAD =
+    static final String HEADER =
             "pool_id,subscriber_id,ip,prefix_length,alloc_type,mac,duid,iaid,allocated_at,expires_at,"
                     + "last_renewed,generation,state,gateway_id,circuit_id\r\n";
 
     private static final HexFormat MAC = HexFormat.ofDelimiter(":");
     private static final HexFormat DUID = HexFormat.of();
 
-    private AllocationTable() {}
+    private AllocationCsv() {}
 
-    static String line(AllocationView holding) {
-        Allocation allocation = holding.allocation();
+    static String line(AllocationView view) {
+        Allocation allocation = view.allocation();
         return line(List.of(
                 allocation.poolId(),
                 allocation.owner().subscriber(),
@@ -50,7 +50,7 @@ final class AllocationTable {
      * Returns the last line of a listing that failed midway. It has no address, so it cannot be mistaken for an
      * allocation.
      */
-    static String failure(Problem problem) {
+    static String errorLine(Problem problem) {
         return line(List.of("error", problem.reason(), problem.message()));
     }
 

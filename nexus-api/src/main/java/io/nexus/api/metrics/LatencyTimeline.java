@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * no thread, and allocates its histogram only on the first response. Updates are wait-free, except for the first one of
  * a slot. Thread-safe.
  */
-public final class AnswerTimes {
-    private static final int DIGITS = 2;
+public final class LatencyTimeline {
+    private static final int SIGNIFICANT_DIGITS = 2;
     private static final double MICROS_PER_MILLI = 1_000;
 
     private final LongSupplier nanoClock;
@@ -21,7 +21,7 @@ public final class AnswerTimes {
     private final Slot[] slots = new Slot[Timeline.SLOTS];
     private volatile long slot;
     private volatile @Nullable Recorder recorder;
-    private @Nullable Histogram spare;
+    private @Nullable Histogram recycled;
 
     /**
      * The responses of one ten-second slot.
@@ -30,7 +30,7 @@ public final class AnswerTimes {
      * @param p99Millis the 99th percentile; 0 if there were no responses
      */
     public record Slot(double perSecond, double p50Millis, double p99Millis) {
-        static final Slot QUIET = new Slot(0, 0, 0);
+        static final Slot EMPTY = new Slot(0, 0, 0);
     }
 
     /**
@@ -38,56 +38,56 @@ public final class AnswerTimes {
      *
      * @param nanoClock a monotonic clock such as {@link System#nanoTime}
      */
-    AnswerTimes(LongSupplier nanoClock) {
+    LatencyTimeline(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         this.startNanos = nanoClock.getAsLong();
     }
 
     /** Records the latency of one response, successful or not. */
-    public void answered(long nanos) {
-        moveOn();
-        recorder().recordValue(Math.max(0, nanos) / 1_000);
+    public void record(long latencyNanos) {
+        advance();
+        recorder().recordValue(Math.max(0, latencyNanos) / 1_000);
     }
 
     /** Returns the completed slots, oldest first. */
     public synchronized List<Slot> slots() {
-        moveOn();
+        advance();
         int count = (int) Math.min(slots.length, slot);
-        List<Slot> told = new ArrayList<>(count);
+        List<Slot> completed = new ArrayList<>(count);
         for (long number = slot - count; number < slot; number++) {
-            told.add(slots[place(number)]);
+            completed.add(slots[indexOf(number)]);
         }
-        return told;
+        return completed;
     }
 
-    private void moveOn() {
-        long now = (nanoClock.getAsLong() - startNanos) / Timeline.SLOT_NANOS;
-        if (now > slot) {
-            end(now);
+    private void advance() {
+        long currentSlot = (nanoClock.getAsLong() - startNanos) / Timeline.SLOT_NANOS;
+        if (currentSlot > slot) {
+            closeSlotsBefore(currentSlot);
         }
     }
 
-    private synchronized void end(long now) {
-        if (now <= slot) {
+    private synchronized void closeSlotsBefore(long currentSlot) {
+        if (currentSlot <= slot) {
             return; // another thread has already closed the slot
         }
-        slots[place(slot)] = summary();
-        for (long quiet = Math.max(slot + 1, now - slots.length); quiet < now; quiet++) {
-            slots[place(quiet)] = Slot.QUIET;
+        slots[indexOf(slot)] = summary();
+        for (long skipped = Math.max(slot + 1, currentSlot - slots.length); skipped < currentSlot; skipped++) {
+            slots[indexOf(skipped)] = Slot.EMPTY;
         }
-        slot = now;
+        slot = currentSlot;
     }
 
     private Slot summary() {
         Recorder source = recorder;
         if (source == null) {
-            return Slot.QUIET;
+            return Slot.EMPTY;
         }
-        Histogram times = source.getIntervalHistogram(spare);
-        spare = times;
+        Histogram times = source.getIntervalHistogram(recycled);
+        recycled = times;
         long count = times.getTotalCount();
         return count == 0
-                ? Slot.QUIET
+                ? Slot.EMPTY
                 : new Slot(
                         count / (double) Timeline.SLOT_SECONDS,
                         times.getValueAtPercentile(50) / MICROS_PER_MILLI,
@@ -102,13 +102,13 @@ public final class AnswerTimes {
     private synchronized Recorder createRecorder() {
         Recorder existing = recorder;
         if (existing == null) {
-            existing = new Recorder(DIGITS);
+            existing = new Recorder(SIGNIFICANT_DIGITS);
             recorder = existing;
         }
         return existing;
     }
 
-    private int place(long number) {
+    private int indexOf(long number) {
         return (int) (number % slots.length);
     }
 }

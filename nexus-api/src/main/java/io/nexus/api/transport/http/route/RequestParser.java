@@ -21,13 +21,14 @@ import org.jspecify.annotations.Nullable;
  * Builds service requests from JSON bodies and query parameters, for both the {@code /api/v1} routes and the short
  * routes.
  */
-final class JsonRequests {
+final class RequestParser {
     private static final String TYPE_PREFIX = "ALLOC_TYPE_";
     private static final long IAID_MAX = 0xffff_ffffL;
     /** Any of these parameters, even with the value 0, limits a release to a single allocation. */
-    private static final List<String> TELLING_ONE = List.of("request_id", "generation", "gateway_id", "duid", "iaid");
+    private static final List<String> SINGLE_RELEASE_PARAMETERS =
+            List.of("request_id", "generation", "gateway_id", "duid", "iaid");
 
-    private JsonRequests() {}
+    private RequestParser() {}
 
     /**
      * Builds an allocate or offer request.
@@ -43,12 +44,12 @@ final class JsonRequests {
                 .setDuid(body.text("duid"))
                 .setIaid(iaid(body))
                 .setIp(body.text("ip"))
-                .setTtlSeconds(body.whole(ttlField))
+                .setTtlSeconds(body.integer(ttlField))
                 .setAllocType(type(body.text("alloc_type")))
                 .setRequestId(body.text("request_id"))
                 .setGatewayId(body.text("gateway_id"))
                 .setCircuitId(body.text("circuit_id"))
-                .setPrefixLength(prefixLength(body.whole(lengthField)))
+                .setPrefixLength(prefixLength(body.integer(lengthField)))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
     }
@@ -65,7 +66,7 @@ final class JsonRequests {
                 .setIp(body.text("ip"))
                 .setDuid(body.text("duid"))
                 .setIaid(iaid(body))
-                .setTtlSeconds(body.whole(ttlField))
+                .setTtlSeconds(body.integer(ttlField))
                 .setAllocType(type(body.text("alloc_type")))
                 .setRequestId(body.text("request_id"))
                 .setGatewayId(body.text("gateway_id"))
@@ -82,7 +83,7 @@ final class JsonRequests {
                 .setDuid(body.text("duid"))
                 .setIaid(iaid(body))
                 .setRequestId(body.text("request_id"))
-                .setGeneration(body.whole("generation"))
+                .setGeneration(body.integer("generation"))
                 .setGatewayId(body.text("gateway_id"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
@@ -94,10 +95,10 @@ final class JsonRequests {
      */
     static @Nullable ReleaseRequest release(Exchange exchange) {
         if (exchange.flag("all")) {
-            exchange.refuseParametersBut("all", "pool_id", "request_id");
+            exchange.rejectParametersExcept("all", "pool_id", "request_id");
             return null;
         }
-        if (TELLING_ONE.stream().allMatch(name -> exchange.query(name) == null)) {
+        if (SINGLE_RELEASE_PARAMETERS.stream().allMatch(name -> exchange.query(name) == null)) {
             return null;
         }
         String poolId = exchange.query("pool_id");
@@ -114,7 +115,7 @@ final class JsonRequests {
                 .setDuid(exchange.queryOrEmpty("duid"))
                 .setIaid(iaid(exchange))
                 .setRequestId(exchange.queryOrEmpty("request_id"))
-                .setGeneration(exchange.whole("generation"))
+                .setGeneration(exchange.integer("generation"))
                 .setGatewayId(exchange.queryOrEmpty("gateway_id"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
@@ -126,7 +127,7 @@ final class JsonRequests {
     }
 
     private static int iaid(Exchange exchange) {
-        long iaid = exchange.whole("iaid");
+        long iaid = exchange.integer("iaid");
         if (iaid < 0 || iaid > IAID_MAX) {
             throw Problem.field("iaid", "must be between 0 and %d", IAID_MAX).exception();
         }
@@ -134,7 +135,7 @@ final class JsonRequests {
     }
 
     /** Builds the dry run of an allocate from query parameters. */
-    static ExplainRequest foresee(Exchange exchange) {
+    static ExplainRequest dryRun(Exchange exchange) {
         return ExplainRequest.newBuilder()
                 .setSubscriberId(exchange.queryOrEmpty("subscriber_id"))
                 .setPoolId(exchange.queryOrEmpty("pool_id"))
@@ -142,7 +143,7 @@ final class JsonRequests {
                 .setDuid(exchange.queryOrEmpty("duid"))
                 .setIaid(iaid(exchange))
                 .setIp(exchange.queryOrEmpty("ip"))
-                .setPrefixLength(prefixLength(exchange.whole("prefix")))
+                .setPrefixLength(prefixLength(exchange.integer("prefix")))
                 .build();
     }
 
@@ -150,20 +151,20 @@ final class JsonRequests {
         return new Requests.NewPool(
                 id,
                 body.text("cidr"),
-                (int) body.whole("prefix", 0, 128),
+                (int) body.integer("prefix", 0, 128),
                 body.text("gateway"),
-                body.texts("exclusions"),
-                body.texts("dns"),
+                body.textList("exclusions"),
+                body.textList("dns"),
                 body.text("space"),
-                body.whole("ttl"),
-                body.textByName("metadata"),
-                terms(body),
-                body.whole("replicas"),
+                body.integer("ttl"),
+                body.textMap("metadata"),
+                leasePolicy(body),
+                body.integer("replicas"),
                 new Requests.PoolOptions(
                         body.text("range"), body.flag("all_addresses"), body.text("radius_attribute")));
     }
 
-    static Requests.PoolChange change(String id, JsonFields body) {
+    static Requests.PoolChange poolUpdate(String id, JsonFields body) {
         Set<String> fields = new TreeSet<>();
         for (String name : body.names()) {
             fields.add(
@@ -182,30 +183,30 @@ final class JsonRequests {
                 poolId, body.text("ip"), body.text("subscriber_id"), body.text("mac"), body.text("duid"), iaid(body));
     }
 
-    static Requests.Terms terms(JsonFields body) {
+    static Requests.Terms leasePolicy(JsonFields body) {
         return new Requests.Terms(
-                named("policy", body.text("policy"), AllocPolicy.class),
-                named("hold_policy", body.text("hold_policy"), HoldPolicy.class),
-                body.wholeIfGiven("hold_seconds"),
-                body.wholeIfGiven("quarantine_seconds"),
-                body.wholeIfGiven("decline_seconds"),
-                body.wholeIfGiven("offer_seconds"),
-                (int) body.whole("subscriber_limit", 0, Integer.MAX_VALUE),
-                body.wholeIfGiven("history_seconds"),
+                enumValue("policy", body.text("policy"), AllocPolicy.class),
+                enumValue("hold_policy", body.text("hold_policy"), HoldPolicy.class),
+                body.integerOrNull("hold_seconds"),
+                body.integerOrNull("quarantine_seconds"),
+                body.integerOrNull("decline_seconds"),
+                body.integerOrNull("offer_seconds"),
+                (int) body.integer("subscriber_limit", 0, Integer.MAX_VALUE),
+                body.integerOrNull("history_seconds"),
                 body.flag("draining"),
-                body.wholes("thresholds"),
-                body.wholeIfGiven("threshold_hysteresis"));
+                body.integerList("thresholds"),
+                body.integerOrNull("threshold_hysteresis"));
     }
 
-    private static <E extends Enum<E>> @Nullable E named(String field, String text, Class<E> type) {
+    private static <E extends Enum<E>> @Nullable E enumValue(String field, String text, Class<E> type) {
         if (text.isEmpty()) {
             return null;
         }
         List<String> names = new ArrayList<>();
-        for (E each : type.getEnumConstants()) {
-            String name = each.name().toLowerCase(Locale.ROOT);
+        for (E constant : type.getEnumConstants()) {
+            String name = constant.name().toLowerCase(Locale.ROOT);
             if (name.equals(text.toLowerCase(Locale.ROOT))) {
-                return each;
+                return constant;
             }
             names.add(name);
         }
@@ -214,7 +215,7 @@ final class JsonRequests {
     }
 
     static int iaid(JsonFields body) {
-        return (int) body.whole("iaid", 0, IAID_MAX);
+        return (int) body.integer("iaid", 0, IAID_MAX);
     }
 
     /**

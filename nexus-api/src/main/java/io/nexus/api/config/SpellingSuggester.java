@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
  * Suggests a correction for a misspelt word: the known word with the smallest edit distance, if that is at most one or
  * two.
  */
-final class Nearest {
-    private Nearest() {}
+final class SpellingSuggester {
+    private SpellingSuggester() {}
 
-    static @Nullable String of(String word, Collection<String> known) {
+    static @Nullable String suggest(String word, Collection<String> known) {
         String best = null;
         int bestEdits = Math.max(1, Math.min(2, word.length() / 3)) + 1;
         for (String candidate : known) {
-            int edits = edits(word, candidate);
+            int edits = editDistance(word, candidate);
             if (edits < bestEdits) {
                 best = candidate;
                 bestEdits = edits;
@@ -24,7 +24,7 @@ final class Nearest {
     }
 
     /** Returns the Levenshtein distance. */
-    private static int edits(String a, String b) {
+    private static int editDistance(String a, String b) {
         int[] previous = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {
             previous[j] = j;
