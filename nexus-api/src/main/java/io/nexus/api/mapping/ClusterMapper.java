@@ -41,8 +41,8 @@ public final class ClusterMapper {
                     .setArcEnd(segment.arcEnd())
                     .addAllMembers(segment.members())
                     .addAllPools(segment.pools());
-            if (segment.owner() != null) {
-                builder.setOwner(segment.owner());
+            if (segment.leader() != null) {
+                builder.setOwner(segment.leader());
             }
         });
         return response.build();
@@ -60,7 +60,7 @@ public final class ClusterMapper {
                 .setLastSeenMs(status.liveness().lastSeenMillis())
                 .setSegmentsLed(status.segmentsLed())
                 .setSegmentsHosted(status.segmentsHosted())
-                .setStanding(status.standing().name())
+                .setStanding(status.membershipState().name())
                 .build();
     }
 
@@ -93,7 +93,7 @@ public final class ClusterMapper {
         if (upstream != null) {
             builder.setUpstream(upstream);
         }
-        String owner = status.owner();
-        return (owner == null ? builder : builder.setOwner(owner)).build();
+        String leader = status.leader();
+        return (leader == null ? builder : builder.setOwner(leader)).build();
     }
 }

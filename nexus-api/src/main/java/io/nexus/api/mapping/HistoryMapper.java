@@ -19,31 +19,31 @@ public final class HistoryMapper {
 
     private HistoryMapper() {}
 
-    public static WhoHadResponse response(WhoHad past) {
+    public static WhoHadResponse response(WhoHad history) {
         WhoHadResponse.Builder response = WhoHadResponse.newBuilder()
-                .setTruncated(past.truncated())
-                .setAnsweredBy(past.answeredBy())
-                .setKnownFromMs(past.knownFromMillis());
-        past.tenures().forEach(tenure -> response.addTenures(tenure(tenure)));
-        past.reservations().forEach(time -> response.addReservations(reserved(time)));
-        past.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
+                .setTruncated(history.truncated())
+                .setAnsweredBy(history.answeredBy())
+                .setKnownFromMs(history.knownFromMillis());
+        history.tenures().forEach(entry -> response.addTenures(historyEntry(entry)));
+        history.reservations().forEach(period -> response.addReservations(reservationPeriod(period)));
+        history.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
         return response.build();
     }
 
     public static ExplainResponse response(Explained explained) {
         ExplainResponse.Builder response = ExplainResponse.newBuilder().setAnsweredBy(explained.answeredBy());
         explained.units().forEach(unit -> response.addUnits(unit(unit)));
-        explained.outlooks().forEach(outlook -> response.addOutlooks(outlook(outlook)));
+        explained.outlooks().forEach(outlook -> response.addOutlooks(dryRun(outlook)));
         explained.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
         return response.build();
     }
 
-    private static io.nexus.api.v1.Outlook outlook(DryRunResult source) {
+    private static io.nexus.api.v1.Outlook dryRun(DryRunResult source) {
         io.nexus.api.v1.Outlook.Builder outlook = io.nexus.api.v1.Outlook.newBuilder()
                 .setPoolId(source.poolId())
-                .setWhy(source.why())
-                .setNext(source.next());
-        Outcome.Foreseen foreseen = source.foreseen();
+                .setWhy(source.explanation())
+                .setNext(source.advice());
+        Outcome.Foreseen foreseen = source.prediction();
         if (foreseen != null) {
             outlook.setGranted(true)
                     .setIp(foreseen.prefix().address())
@@ -72,7 +72,7 @@ public final class HistoryMapper {
                 .build();
     }
 
-    private static io.nexus.api.v1.ReservedTime reserved(ReservationPeriod source) {
+    private static io.nexus.api.v1.ReservedTime reservationPeriod(ReservationPeriod source) {
         return io.nexus.api.v1.ReservedTime.newBuilder()
                 .setPoolId(source.poolId())
                 .setSpace(source.space())
@@ -84,7 +84,7 @@ public final class HistoryMapper {
                 .build();
     }
 
-    private static io.nexus.api.v1.Tenure tenure(HistoryEntry source) {
+    private static io.nexus.api.v1.Tenure historyEntry(HistoryEntry source) {
         return io.nexus.api.v1.Tenure.newBuilder()
                 .setPoolId(source.poolId())
                 .setSpace(source.space())

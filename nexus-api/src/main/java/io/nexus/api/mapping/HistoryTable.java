@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param rows numbers and texts in column order; a missing value is an empty text
  */
 public record HistoryTable(List<String> columns, List<List<Object>> rows) {
-    private static final List<String> TENURES = List.of(
+    private static final List<String> HOLDER_COLUMNS = List.of(
             "ip",
             "prefix",
             "space",
@@ -31,18 +31,19 @@ public record HistoryTable(List<String> columns, List<List<Object>> rows) {
             "to",
             "reason");
 
-    private static final List<String> RESERVATIONS =
+    private static final List<String> RESERVATION_COLUMNS =
             List.of("ip", "prefix", "space", "pool_id", "reserved_for", "reserved_from", "reserved_to");
 
-    public static HistoryTable tenures(WhoHadResponse past) {
+    public static HistoryTable holders(WhoHadResponse history) {
         return new HistoryTable(
-                TENURES, past.getTenuresList().stream().map(HistoryTable::row).toList());
+                HOLDER_COLUMNS,
+                history.getTenuresList().stream().map(HistoryTable::row).toList());
     }
 
-    public static HistoryTable reservations(WhoHadResponse past) {
+    public static HistoryTable reservations(WhoHadResponse history) {
         return new HistoryTable(
-                RESERVATIONS,
-                past.getReservationsList().stream().map(HistoryTable::row).toList());
+                RESERVATION_COLUMNS,
+                history.getReservationsList().stream().map(HistoryTable::row).toList());
     }
 
     /** Returns the header and then the rows, as CSV lines without terminators. */
@@ -61,22 +62,22 @@ public record HistoryTable(List<String> columns, List<List<Object>> rows) {
                 time(time.getReservedToMs()));
     }
 
-    private static List<Object> row(Tenure tenure) {
+    private static List<Object> row(Tenure entry) {
         return List.of(
-                tenure.getIp(),
-                tenure.getPrefixLength(),
-                tenure.getSpace(),
-                tenure.getPoolId(),
-                tenure.getSubscriberId(),
-                tenure.getMac(),
-                tenure.getDuid(),
-                tenure.getIaid() == 0 ? "" : Integer.toUnsignedLong(tenure.getIaid()),
-                tenure.getGatewayId(),
-                tenure.getCircuitId(),
-                tenure.getAllocType().name().replace("ALLOC_TYPE_", "").toLowerCase(Locale.ROOT),
-                Instant.ofEpochMilli(tenure.getFromMs()).toString(),
-                time(tenure.getToMs()),
-                tenure.getReason().toLowerCase(Locale.ROOT));
+                entry.getIp(),
+                entry.getPrefixLength(),
+                entry.getSpace(),
+                entry.getPoolId(),
+                entry.getSubscriberId(),
+                entry.getMac(),
+                entry.getDuid(),
+                entry.getIaid() == 0 ? "" : Integer.toUnsignedLong(entry.getIaid()),
+                entry.getGatewayId(),
+                entry.getCircuitId(),
+                entry.getAllocType().name().replace("ALLOC_TYPE_", "").toLowerCase(Locale.ROOT),
+                Instant.ofEpochMilli(entry.getFromMs()).toString(),
+                time(entry.getToMs()),
+                entry.getReason().toLowerCase(Locale.ROOT));
     }
 
     /**

@@ -66,12 +66,12 @@ public final class PoolMapper {
                 .setSpec(spec(view.entry().spec()))
                 .setInstance(view.entry().instance())
                 .setSegment(view.entry().segment())
-                .setSize(view.use().size())
-                .setAllocated(view.use().allocated())
+                .setSize(view.usage().size())
+                .setAllocated(view.usage().allocated())
                 .setUtilization(view.utilization())
                 .setState(view.state())
-                .setResting(view.use().resting())
-                .setThresholdCrossed(view.use().crossed())
+                .setResting(view.usage().resting())
+                .setThresholdCrossed(view.usage().crossed())
                 .setForecast(forecast(view.forecast()));
         if (view.node() != null) {
             pool.setNode(view.node());
@@ -79,8 +79,8 @@ public final class PoolMapper {
         if (view.entry().spec().extent().shrinksTo() != null) {
             pool.setShrinking(shrinking(view));
         }
-        String owner = view.owner();
-        return (owner == null ? pool : pool.setOwner(owner)).build();
+        String leader = view.leader();
+        return (leader == null ? pool : pool.setOwner(leader)).build();
     }
 
     public static PoolSpec spec(io.nexus.statemachine.model.PoolSpec spec) {
@@ -175,19 +175,19 @@ public final class PoolMapper {
         return Shrinking.newBuilder()
                 .setCidr((range == null ? view.entry().spec().staying() : range.subnet()).toString())
                 .setRange(range == null ? "" : range.staying().firstToLast())
-                .setAllocated(view.use().leaving())
+                .setAllocated(view.usage().leaving())
                 .setLastEndsAt(last < 0 ? -1 : (last + 999) / 1_000)
                 .build();
     }
 
     private static Forecast forecast(PoolForecast forecast) {
-        Forecast.Builder told = Forecast.newBuilder()
+        Forecast.Builder builder = Forecast.newBuilder()
                 .setObservedSeconds(forecast.observedSeconds())
                 .setFullInSeconds(forecast.secondsToFull());
         if (forecast.isKnown()) {
-            told.setNetPerHour1H(forecast.perHourNow()).setNetPerHour24H(forecast.perHourDay());
+            builder.setNetPerHour1H(forecast.perHourNow()).setNetPerHour24H(forecast.perHourDay());
         }
-        return told.build();
+        return builder.build();
     }
 
     private static @Nullable AllocPolicy policy(io.nexus.api.v1.AllocPolicy policy) {

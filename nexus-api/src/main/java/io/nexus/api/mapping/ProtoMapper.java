@@ -29,7 +29,7 @@ public final class ProtoMapper {
     private static final HexFormat DUID = HexFormat.of();
 
     /** Lookups within the same millisecond share one list of positions, which is converted only once. */
-    private static final LastValueCache<List<ReadPosition>, List<io.nexus.api.v1.AsOf>> AGES =
+    private static final LastValueCache<List<ReadPosition>, List<io.nexus.api.v1.AsOf>> POSITIONS =
             new LastValueCache<>(ProtoMapper::asOf);
 
     private ProtoMapper() {}
@@ -39,7 +39,7 @@ public final class ProtoMapper {
     }
 
     public static AllocateResponse response(Granted granted) {
-        Allocation allocation = allocation(granted.holding());
+        Allocation allocation = allocation(granted.view());
         return AllocateResponse.newBuilder()
                 .setIp(allocation.getIp())
                 .setPrefixLength(allocation.getPrefixLength())
@@ -52,14 +52,14 @@ public final class ProtoMapper {
 
     public static RenewResponse response(Renewed renewed) {
         return RenewResponse.newBuilder()
-                .setAllocation(allocation(renewed.holding()))
+                .setAllocation(allocation(renewed.view()))
                 .setToken(renewed.token().encode())
                 .build();
     }
 
     public static ReleaseResponse response(Released released) {
         ReleaseResponse.Builder response = ReleaseResponse.newBuilder();
-        released.holdings().forEach(holding -> response.addReleased(allocation(holding)));
+        released.views().forEach(view -> response.addReleased(allocation(view)));
         if (released.token() != null) {
             response.setToken(released.token().encode());
         }
@@ -71,16 +71,16 @@ public final class ProtoMapper {
                 .setFound(!found.holdings().isEmpty())
                 .setStalenessMs(found.stalenessMillis())
                 .setAnsweredBy(found.answeredBy());
-        found.holdings().forEach(holding -> response.addAllocations(allocation(holding)));
-        return response.addAllAsOf(AGES.of(found.asOf())).build();
+        found.holdings().forEach(view -> response.addAllocations(allocation(view)));
+        return response.addAllAsOf(POSITIONS.get(found.asOf())).build();
     }
 
-    public static Allocation allocation(AllocationView holding) {
-        io.nexus.statemachine.model.Allocation source = holding.allocation();
+    public static Allocation allocation(AllocationView view) {
+        io.nexus.statemachine.model.Allocation source = view.allocation();
         Allocation.Builder allocation = Allocation.newBuilder()
                 .setPoolId(source.poolId())
-                .setSubscriberId(holding.subscriber())
-                .setStoredSubscriberId(holding.otherStoredSubscriber())
+                .setSubscriberId(view.subscriber())
+                .setStoredSubscriberId(view.otherStoredSubscriber())
                 .setIp(source.prefix().address())
                 .setPrefixLength(source.prefix().length())
                 .setAllocType(AllocType.forNumber(source.type().code()))
@@ -95,7 +95,7 @@ public final class ProtoMapper {
                 .setGatewayId(source.attachment().gateway())
                 .setCircuitId(source.attachment().circuit())
                 .setState(source.stage().isOffer() ? "OFFERED" : "ACTIVE");
-        PoolEntry pool = holding.pool();
+        PoolEntry pool = view.pool();
         if (pool != null) {
             Prefix gateway = pool.spec().gateway();
             if (gateway != null) {

@@ -26,7 +26,7 @@ public final class QueryMapper {
         ListAllocationsResponse.Builder response = ListAllocationsResponse.newBuilder()
                 .setNextPageToken(listing.next())
                 .setAnsweredBy(listing.answeredBy());
-        listing.holdings().forEach(holding -> response.addAllocations(ProtoMapper.allocation(holding)));
+        listing.holdings().forEach(view -> response.addAllocations(ProtoMapper.allocation(view)));
         listing.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
         return response.build();
     }

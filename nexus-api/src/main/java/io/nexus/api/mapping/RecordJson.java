@@ -14,7 +14,7 @@ import java.util.Set;
 /** Converts records to the JSON of {@code /api/v1}. Times are in RFC 3339 format, and unset fields are omitted. */
 public final class RecordJson {
     /** The fields that a response adds to those that a client writes. */
-    public static final Set<String> SHOWN = Set.of("id", "version", "node_id", "updated_at", "as_of");
+    public static final Set<String> READ_ONLY_FIELDS = Set.of("id", "version", "node_id", "updated_at", "as_of");
 
     private RecordJson() {}
 

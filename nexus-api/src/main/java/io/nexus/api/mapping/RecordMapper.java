@@ -92,7 +92,7 @@ public final class RecordMapper {
     public static RecordConflict conflict(Overwritten overwritten) {
         String lost = overwritten.lostJson();
         return RecordConflict.newBuilder()
-                .setKind(overwritten.kind().word())
+                .setKind(overwritten.kind().displayName())
                 .setId(overwritten.id())
                 .setDetectedAtMs(overwritten.detectedMillis())
                 .setKept(version(overwritten.kept()))

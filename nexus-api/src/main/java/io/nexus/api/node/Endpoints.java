@@ -95,7 +95,7 @@ final class Endpoints implements AutoCloseable {
         LookupService lookups = new LookupService(
                 gate.lookups(), poolResolver, base.pools(), base.identity().nodeId());
         PoolGroupReader groupReader = new PoolGroupReader(base.store(), base.pools(), groupThreads);
-        AllocationService allocations = new AllocationService(new AllocationService.Ports(
+        AllocationService allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver, groupReader, gate.router(), ids, gate.lookups(), base.meters()));
         this.segments = base.setup().maxSegments();
         this.bindingSweeper = new BindingSweeper(
@@ -115,7 +115,7 @@ final class Endpoints implements AutoCloseable {
                 base.pools(),
                 gate.groups(),
                 new PoolShrinking(poolResolver, gate.router(), ids),
-                pools.leaving(),
+                pools.shrinkLeases(),
                 base.identity().nodeId());
         CatalogueServices catalogue = new CatalogueServices(
                 new PoolGroupService(catalogueDirectory, base.pools(), freshness, poolResolver, gate.router(), ids),
@@ -167,7 +167,7 @@ final class Endpoints implements AutoCloseable {
         List<BindableService> services = List.of(
                 streams,
                 new AllocationEndpoint(allocations, lookups),
-                new HistoryEndpoint(lookups, allocations.outlooks()),
+                new HistoryEndpoint(lookups, allocations.dryRuns()),
                 new PoolEndpoint(pools, lookups),
                 new ClusterEndpoint(cluster, members),
                 new UpgradeEndpoint(new UpgradeService(
@@ -232,7 +232,7 @@ final class Endpoints implements AutoCloseable {
 
     /** Reports to gRPC health checks that the node is serving. */
     void markServing() {
-        grpc.serving();
+        grpc.markServing();
     }
 
     /**

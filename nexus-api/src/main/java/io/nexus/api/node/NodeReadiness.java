@@ -56,7 +56,7 @@ final class NodeReadiness implements Readiness {
     }
 
     @Override
-    public boolean serves() {
+    public boolean servesLookups() {
         return gate.isOpen();
     }
 

@@ -54,11 +54,11 @@ public final class CommandIds {
     /**
      * Like {@link #of}, but also hashes the pool, DUID and IAID, so that one request id can cover several allocations.
      */
-    public long ofHolding(String kind, String poolId, Identity owner, @Nullable String requestId) {
-        String which = requestId == null
+    public long ofAllocation(String kind, String poolId, Identity holder, @Nullable String requestId) {
+        String scopedKind = requestId == null
                 ? kind
-                : String.join(" ", kind, poolId, HexFormat.of().formatHex(owner.duid()), "" + owner.iaid());
-        return of(which, owner.subscriber(), requestId);
+                : String.join(" ", kind, poolId, HexFormat.of().formatHex(holder.duid()), "" + holder.iaid());
+        return of(scopedKind, holder.subscriber(), requestId);
     }
 
     private static MessageDigest sha256() {

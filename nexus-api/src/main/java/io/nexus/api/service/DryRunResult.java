@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The predicted result of an allocate in one pool.
  *
- * @param foreseen the address that would be allocated; null if the request would be rejected
+ * @param prediction the address that would be allocated; null if the request would be rejected
  * @param refusal the reason for the rejection; null if the request would succeed
  */
 public record DryRunResult(
         String poolId,
-        @Nullable Foreseen foreseen,
+        @Nullable Foreseen prediction,
         @Nullable Problem refusal) {
     /** Explains the result in one sentence. */
-    public String why() {
-        if (foreseen == null) {
+    public String explanation() {
+        if (prediction == null) {
             return refusal == null ? "" : refusal.message();
         }
-        return switch (foreseen.prospect()) {
+        return switch (prediction.prospect()) {
             case HELD_ALREADY -> "The subscriber already holds this address and would keep it.";
             case RETURNED -> "The subscriber was the last holder of this address and has priority for it.";
             case RESERVED -> "This address is reserved for the subscriber.";
@@ -33,7 +33,7 @@ public record DryRunResult(
     }
 
     /** Returns advice for a rejection, or an empty string if the request would succeed. */
-    public String next() {
+    public String advice() {
         if (refusal == null) {
             return "";
         }

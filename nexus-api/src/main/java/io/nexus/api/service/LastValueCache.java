@@ -8,26 +8,26 @@ import org.jspecify.annotations.Nullable;
  * many consecutive callers share. Thread-safe; never blocks.
  */
 public final class LastValueCache<T, R> {
-    private final Function<T, R> make;
-    private volatile @Nullable Made<T, R> last;
+    private final Function<T, R> function;
+    private volatile @Nullable Entry<T, R> last;
 
-    private record Made<T, R>(T of, R result) {}
+    private record Entry<T, R>(T argument, R result) {}
 
     /**
      * Creates an empty cache.
      *
-     * @param make a pure function
+     * @param function a pure function
      */
-    public LastValueCache(Function<T, R> make) {
-        this.make = make;
+    public LastValueCache(Function<T, R> function) {
+        this.function = function;
     }
 
-    public R of(T value) {
-        Made<T, R> known = last;
-        if (known == null || known.of != value) {
-            known = new Made<>(value, make.apply(value));
-            last = known;
+    public R get(T value) {
+        Entry<T, R> entry = last;
+        if (entry == null || entry.argument != value) {
+            entry = new Entry<>(value, function.apply(value));
+            last = entry;
         }
-        return known.result;
+        return entry.result;
     }
 }

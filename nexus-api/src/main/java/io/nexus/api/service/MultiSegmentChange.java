@@ -22,39 +22,39 @@ public final class MultiSegmentChange {
      * @param parts each completes with an empty value if its target no longer existed
      */
     public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<Optional<T>>> parts) {
-        List<T> done = new ArrayList<>();
+        List<T> applied = new ArrayList<>();
         List<Problem> failures = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (CompletableFuture<Optional<T>> part : parts) {
-            all = all.thenCompose(before -> part.handle((value, thrown) -> {
+            all = all.thenCompose(previous -> part.handle((value, thrown) -> {
                 if (thrown == null) {
-                    value.ifPresent(done::add);
+                    value.ifPresent(applied::add);
                 } else {
                     failures.add(Problems.of(thrown));
                 }
                 return null;
             }));
         }
-        return all.thenApply(decided -> {
+        return all.thenApply(ignored -> {
             if (!failures.isEmpty()) {
-                throw whole(done.size(), parts.size(), failures).exception();
+                throw combinedProblem(applied.size(), parts.size(), failures).exception();
             }
-            return done;
+            return applied;
         });
     }
 
-    private static Problem whole(int done, int parts, List<Problem> failures) {
+    private static Problem combinedProblem(int applied, int parts, List<Problem> failures) {
         Problem first = failures.stream()
                 .filter(failure -> failure.reason() == Reason.OUTCOME_UNKNOWN)
                 .findFirst()
                 .orElse(failures.get(0));
-        return done == 0
+        return applied == 0
                 ? first
                 : Problem.of(
                         Reason.OUTCOME_UNKNOWN,
                         "Only %d of %d changes are known to be applied. Look up the current state before you repeat"
                                 + " the request. %s: %s",
-                        done,
+                        applied,
                         parts,
                         first.reason(),
                         first.message());

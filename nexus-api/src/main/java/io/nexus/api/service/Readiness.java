@@ -12,7 +12,7 @@ public interface Readiness {
     /**
      * Returns true once lookups are served from the store. That needs no quorum and may be long before {@link #ready}.
      */
-    boolean serves();
+    boolean servesLookups();
 
     /** Returns one sentence for each unmet condition. The list is empty exactly if the node is {@link #ready}. */
     List<String> reasons();

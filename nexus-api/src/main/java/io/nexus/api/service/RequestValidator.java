@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * reason INVALID_FIELD and the field's name in {@code nexus.v1}. Stateless.
  */
 public final class RequestValidator {
-    private static final byte[] NONE = {};
+    private static final byte[] NO_BYTES = {};
 
     private RequestValidator() {}
 
     /** Validates a subscriber id and returns its stored form. */
     public static String subscriber(String id) {
-        reject("subscriber_id", Ids.subscriberProblem(id));
+        throwIfInvalid("subscriber_id", Ids.subscriberProblem(id));
         return Ids.subscriber(id);
     }
 
@@ -39,7 +39,7 @@ public final class RequestValidator {
      * @param field the request field to name in the error
      */
     public static String pool(String field, String id) {
-        reject(field, Ids.poolProblem(id));
+        throwIfInvalid(field, Ids.poolProblem(id));
         return id;
     }
 
@@ -48,7 +48,7 @@ public final class RequestValidator {
         if (space.isEmpty()) {
             return PoolSpec.DEFAULT_SPACE;
         }
-        reject("space", Ids.spaceProblem(space));
+        throwIfInvalid("space", Ids.spaceProblem(space));
         return space;
     }
 
@@ -68,16 +68,16 @@ public final class RequestValidator {
         if (id.isEmpty()) {
             return null;
         }
-        reject("request_id", Ids.requestProblem(id));
+        throwIfInvalid("request_id", Ids.requestProblem(id));
         return id;
     }
 
     public static byte[] mac(String text) {
-        return text.isEmpty() ? NONE : value("mac", Macs.parse(text));
+        return text.isEmpty() ? NO_BYTES : value("mac", Macs.parse(text));
     }
 
     private static byte[] duid(String text) {
-        return text.isEmpty() ? NONE : value("duid", Duids.parse(text));
+        return text.isEmpty() ? NO_BYTES : value("duid", Duids.parse(text));
     }
 
     /** Returns null if the request names no type. */
@@ -87,20 +87,21 @@ public final class RequestValidator {
             case ALLOC_TYPE_SESSION -> AllocType.SESSION;
             case ALLOC_TYPE_STICKY -> AllocType.STICKY;
             case ALLOC_TYPE_PERMANENT -> AllocType.PERMANENT;
-            case UNRECOGNIZED -> throw wrong("alloc_type", "This version of Nexus does not know the allocation type.");
+            case UNRECOGNIZED ->
+                throw invalid("alloc_type", "This version of Nexus does not know the allocation type.");
         };
     }
 
     public static long ttl(long seconds, @Nullable AllocType type) {
         if (seconds < 0 || seconds > PoolRules.TTL_SECONDS_MAX) {
-            throw wrong(
+            throw invalid(
                     "ttl_seconds",
                     "%d is out of range. Use 0 for the pool's default, or at most %d (ten years).",
                     seconds,
                     PoolRules.TTL_SECONDS_MAX);
         }
         if (seconds > 0 && type == AllocType.PERMANENT) {
-            throw wrong("ttl_seconds", "A permanent allocation has no lease time. Omit the lease time or the type.");
+            throw invalid("ttl_seconds", "A permanent allocation has no lease time. Omit the lease time or the type.");
         }
         return seconds;
     }
@@ -108,44 +109,48 @@ public final class RequestValidator {
     /** Narrows an allocation generation to the range that the state machine uses. 0 matches any generation. */
     public static int generation(long generation) {
         if (generation < 0 || generation > Integer.MAX_VALUE) {
-            throw wrong("generation", "No allocation can have generation %s.", Long.toUnsignedString(generation));
+            throw invalid("generation", "No allocation can have generation %s.", Long.toUnsignedString(generation));
         }
         return (int) generation;
     }
 
     /** Validates a BNG id, which may be empty. */
-    public static String gateway(String gateway) {
-        reject("gateway_id", Ids.attachmentProblem(gateway, Attachment.GATEWAY_BYTES_MAX));
-        return gateway;
+    public static String bngId(String bngId) {
+        throwIfInvalid("gateway_id", Ids.attachmentProblem(bngId, Attachment.GATEWAY_BYTES_MAX));
+        return bngId;
     }
 
-    public static Attachment attachment(String gateway, String circuit) {
-        gateway(gateway);
-        reject("circuit_id", Ids.attachmentProblem(circuit, Attachment.CIRCUIT_BYTES_MAX));
-        return gateway.isEmpty() && circuit.isEmpty() ? Attachment.NONE : new Attachment(gateway, circuit);
+    public static Attachment attachment(String bngId, String circuit) {
+        bngId(bngId);
+        throwIfInvalid("circuit_id", Ids.attachmentProblem(circuit, Attachment.CIRCUIT_BYTES_MAX));
+        return bngId.isEmpty() && circuit.isEmpty() ? Attachment.NONE : new Attachment(bngId, circuit);
     }
 
     /** Validates a prefix length hint. 0 means no hint. */
-    public static int length(int length) {
+    public static int prefixLength(int length) {
         if (length < 0 || length > Family.IPV6.bits()) {
-            throw wrong("prefix_length", "The prefix length must be between 1 and %d.", Family.IPV6.bits());
+            throw invalid("prefix_length", "The prefix length must be between 1 and %d.", Family.IPV6.bits());
         }
         return length;
     }
 
     /** Rejects a prefix length that exceeds the address size of the pool. */
-    public static void length(int length, PoolSpec pool) {
-        int longest = pool.cidr().family().bits();
-        if (length > longest) {
-            throw wrong(
-                    "prefix_length", "%d exceeds the %d bits of an address in pool %s.", length, longest, pool.id());
+    public static void prefixLength(int length, PoolSpec pool) {
+        int addressBits = pool.cidr().family().bits();
+        if (length > addressBits) {
+            throw invalid(
+                    "prefix_length",
+                    "%d exceeds the %d bits of an address in pool %s.",
+                    length,
+                    addressBits,
+                    pool.id());
         }
     }
 
     /** Validates the lifetime of an offer, which must not name an allocation type. */
     public static long offerTtl(long seconds, @Nullable AllocType type) {
         if (type != null) {
-            throw wrong("alloc_type", "An offer has no allocation type. Send the type with the confirm request.");
+            throw invalid("alloc_type", "An offer has no allocation type. Send the type with the confirm request.");
         }
         return ttl(seconds, null);
     }
@@ -155,19 +160,32 @@ public final class RequestValidator {
         if (ip.isEmpty()) {
             return null;
         }
-        Prefix given = value("ip", AddressText.parseAddressOrPrefix(ip));
-        if (!pool.contains(given)) {
+        Prefix parsedPrefix = value("ip", AddressText.parseAddressOrPrefix(ip));
+        if (!pool.contains(parsedPrefix)) {
             String kind = pool.range() == null ? "CIDR" : "range";
-            throw wrong("ip", "%s is not inside %s, the %s of pool %s.", given, pool.addressesText(), kind, pool.id());
+            throw invalid(
+                    "ip",
+                    "%s is not inside %s, the %s of pool %s.",
+                    parsedPrefix,
+                    pool.addressesText(),
+                    kind,
+                    pool.id());
         }
         int unit = pool.unitLength();
         boolean bare = ip.indexOf('/') < 0;
-        Prefix masked = Prefix.masked(given.family(), given.hi(), given.lo(), Math.min(unit, given.length()));
-        if (bare && (masked.hi() != given.hi() || masked.lo() != given.lo())) {
-            throw wrong("ip", "%s is not the start of a /%d. Did you mean %s?", ip, unit, masked);
+        Prefix masked = Prefix.masked(
+                parsedPrefix.family(), parsedPrefix.hi(), parsedPrefix.lo(), Math.min(unit, parsedPrefix.length()));
+        if (bare && (masked.hi() != parsedPrefix.hi() || masked.lo() != parsedPrefix.lo())) {
+            throw invalid("ip", "%s is not the start of a /%d. Did you mean %s?", ip, unit, masked);
         }
-        if (!bare && given.length() != unit) {
-            throw wrong("ip", "%s is a /%d, but pool %s allocates /%d.", given, given.length(), pool.id(), unit);
+        if (!bare && parsedPrefix.length() != unit) {
+            throw invalid(
+                    "ip",
+                    "%s is a /%d, but pool %s allocates /%d.",
+                    parsedPrefix,
+                    parsedPrefix.length(),
+                    pool.id(),
+                    unit);
         }
         return masked;
     }
@@ -176,7 +194,7 @@ public final class RequestValidator {
     public static Prefix unit(String ip, PoolSpec pool) {
         Prefix unit = requested(ip, pool);
         if (unit == null) {
-            throw wrong("ip", "An address or prefix is required.");
+            throw invalid("ip", "An address or prefix is required.");
         }
         return unit;
     }
@@ -186,7 +204,7 @@ public final class RequestValidator {
         boolean byMac = !request.mac().isEmpty();
         boolean byDuid = !request.duid().isEmpty();
         if ((bySubscriber ? 1 : 0) + (byMac ? 1 : 0) + (byDuid ? 1 : 0) != 1) {
-            throw wrong("subscriber_id", "Specify exactly one of subscriber_id, mac and duid.");
+            throw invalid("subscriber_id", "Specify exactly one of subscriber_id, mac and duid.");
         }
         if (byDuid) {
             return Claimant.duid(duid(request.duid()), request.iaid());
@@ -203,49 +221,50 @@ public final class RequestValidator {
      * Returns the error for a lookup of a prefix that spans several units. A "not found" would be misleading, because
      * several subscribers may hold parts of the prefix.
      */
-    public static ProblemException tooWide(Prefix asked, PoolSpec pool) {
+    public static ProblemException tooWide(Prefix prefix, PoolSpec pool) {
         return Problem.field(
                         "ip",
                         "%s is wider than the /%d that pool %s allocates to one subscriber. Query a single allocation.",
-                        asked,
+                        prefix,
                         pool.unitLength(),
                         pool.id())
                 .exception();
     }
 
-    public static HistoryQuery past(Requests.Past past) {
-        if (past.fromMillis() < 0 || past.toMillis() <= past.fromMillis()) {
-            throw wrong("to_ms", "The time range must end after it starts, and must not start before 1970.");
+    public static HistoryQuery historyQuery(Requests.HistoryRequest request) {
+        if (request.fromMillis() < 0 || request.toMillis() <= request.fromMillis()) {
+            throw invalid("to_ms", "The time range must end after it starts, and must not start before 1970.");
         }
-        return new HistoryQuery(space(past.space()), address(past.ip()), past.fromMillis(), past.toMillis());
+        return new HistoryQuery(
+                space(request.space()), address(request.ip()), request.fromMillis(), request.toMillis());
     }
 
-    public static ReadConsistency demand(Requests.Freshness freshness) {
+    public static ReadConsistency consistency(Requests.Freshness freshness) {
         Token token = null;
         if (!freshness.token().isEmpty()) {
             token = Token.decode(freshness.token())
                     .orElseThrow(
-                            () -> wrong("token", "%s is not a valid consistency token.", quoted(freshness.token())));
+                            () -> invalid("token", "%s is not a valid consistency token.", quoted(freshness.token())));
         }
         if (freshness.maxStalenessMillis() < 0) {
-            throw wrong(
+            throw invalid(
                     "max_staleness_ms", "The value must not be negative, but is %d.", freshness.maxStalenessMillis());
         }
-        return new ReadConsistency(token, freshness.maxStalenessMillis(), freshness.owner());
+        return new ReadConsistency(token, freshness.maxStalenessMillis(), freshness.linearizable());
     }
 
     public static <T> T value(String field, Parsed<T> parsed) {
-        reject(field, parsed.problem());
+        throwIfInvalid(field, parsed.problem());
         return parsed.get();
     }
 
-    public static void reject(String field, @Nullable String problem) {
+    public static void throwIfInvalid(String field, @Nullable String problem) {
         if (problem != null) {
-            throw wrong(field, "%s", problem);
+            throw invalid(field, "%s", problem);
         }
     }
 
-    public static RuntimeException wrong(String field, String format, Object... args) {
+    public static RuntimeException invalid(String field, String format, Object... args) {
         return Problem.field(field, format, args).exception();
     }
 

@@ -176,16 +176,16 @@ public final class Requests {
      * @param space empty for the default space
      * @param toMillis the exclusive end of the range
      */
-    public record Past(String ip, String space, long fromMillis, long toMillis) {}
+    public record HistoryRequest(String ip, String space, long fromMillis, long toMillis) {}
 
     /**
      * The consistency that a read requires.
      *
      * @param token the consistency token of a write that the read must reflect; empty for none
      * @param maxStalenessMillis 0 for no bound
-     * @param owner true for a linearizable read
+     * @param linearizable true for a linearizable read
      */
-    public record Freshness(String token, long maxStalenessMillis, boolean owner) {
+    public record Freshness(String token, long maxStalenessMillis, boolean linearizable) {
         public static final Freshness ANY = new Freshness("", 0, false);
     }
 }

@@ -68,7 +68,7 @@ public record TargetPins(CommandRouter router) {
                         commandId,
                         idempotency.once(router, new DedupCommand.Pin(values)),
                         deadline(idempotency, deadlineNanos)),
-                decided -> CompletableFuture.completedFuture(((Outcome.Pinned) Outcomes.accepted(decided)).targets()),
+                result -> CompletableFuture.completedFuture(((Outcome.Pinned) Outcomes.accepted(result)).targets()),
                 problem -> maySkip(idempotency, problem)
                         ? CompletableFuture.completedFuture(values)
                         : CompletableFuture.failedFuture(problem.exception()));

@@ -128,7 +128,7 @@ public final class LocalCluster implements AutoCloseable {
         router.steps(catalogueDirectory::onStep);
         PoolResolver poolResolver =
                 new PoolResolver(directory, catalogueDirectory.further(), router, ids, nanoClock::get);
-        allocations = new AllocationService(new AllocationService.Ports(
+        allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver, new PoolGroupReader(store, directory, threads), router, ids, lookups, meters));
         ReplicaFreshness ages =
                 new ReplicaFreshness(store, new SteadyCluster(NODE, plan(), ageMillis::get), new Groups(), lookups);
@@ -266,7 +266,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private final class Ready implements Readiness {
         @Override
-        public boolean serves() {
+        public boolean servesLookups() {
             return true;
         }
 

@@ -82,7 +82,7 @@ public final class GroupFixture {
         CommandRouter router = around.apply(log);
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver = new PoolResolver(directory, directory.further(), router, ids, System::nanoTime);
-        allocations = new AllocationService(new AllocationService.Ports(
+        allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver,
                 new PoolGroupReader(store, directory, Runnable::run),
                 router,

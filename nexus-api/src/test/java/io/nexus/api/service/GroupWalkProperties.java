@@ -118,7 +118,7 @@ final class GroupWalkProperties {
             default ->
                 calls.add(nexus.allocations
                         .allocate(ask(subscriber, random), 0)
-                        .thenAccept(granted -> nexus.told(granted.holding().allocation())));
+                        .thenAccept(granted -> nexus.told(granted.view().allocation())));
         }
     }
 
@@ -154,7 +154,7 @@ final class GroupWalkProperties {
             Granted granted = quietly(router, () -> nexus.allocations.allocate(GroupFixture.ask(subscriber, "g"), 0));
             Allocation had = before.get(subscriber);
             if (had != null) {
-                assertThat(granted.holding().allocation().prefix()).isEqualTo(had.prefix());
+                assertThat(granted.view().allocation().prefix()).isEqualTo(had.prefix());
             }
         }
         assertOneSeat(nexus.allocated());

@@ -83,7 +83,7 @@ final class LifeCallers {
         return note("allocate", node.allocations.allocate(request, Long.MAX_VALUE))
                 .whenComplete((granted, failure) -> {
                     if (granted != null && line.ends == before && !wasEnding) {
-                        told(line, Has.of(granted.holding().allocation()));
+                        told(line, Has.of(granted.view().allocation()));
                     }
                     if (failure != null && isThere && pool.ends == poolBefore) {
                         Reason reason = Problems.of(failure).reason();

@@ -72,7 +72,7 @@ final class LifeNode {
         reader = new StoreReader(store, seen);
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver = new PoolResolver(seen, directory.further(), router, ids, nanoClock);
-        allocations = new AllocationService(new AllocationService.Ports(
+        allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver,
                 new PoolGroupReader(store, seen, Runnable::run),
                 router,

@@ -150,7 +150,7 @@ final class LifeWorld {
             if (pool.entry().spec().extent().shrinksTo() != null) {
                 callers.note(
                         "give up",
-                        node.shrinking.end(pool.entry(), Long.MAX_VALUE).thenAccept(done -> {
+                        node.shrinking.tryComplete(pool.entry(), Long.MAX_VALUE).thenAccept(done -> {
                             if (done) {
                                 callers.seen.merge("gave up", 1, Integer::sum);
                             }

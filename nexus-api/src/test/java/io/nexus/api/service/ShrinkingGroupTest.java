@@ -22,7 +22,7 @@ final class ShrinkingGroupTest {
         return nexus.allocations
                 .allocate(GroupFixture.ask(subscriber, "g"), 0)
                 .join()
-                .holding()
+                .view()
                 .allocation();
     }
 

@@ -23,10 +23,10 @@ public final class Csv {
     }
 
     /** The line number, from 1, at which the last record began. */
-    private long start;
+    private long recordStartLine;
 
     public long line() {
-        return start;
+        return recordStartLine;
     }
 
     /** Returns the next record, or null at the end of the input. Blank lines are skipped. */
@@ -38,7 +38,7 @@ public final class Csv {
         if (text == null) {
             return null;
         }
-        start = line;
+        recordStartLine = line;
         return record(text);
     }
 
@@ -58,9 +58,9 @@ public final class Csv {
         boolean quoted = false;
         quotedColumns.clear();
         String text = first;
-        int at = 0;
+        int index = 0;
         while (true) {
-            if (at == text.length()) {
+            if (index == text.length()) {
                 String more = quoted ? nextLine() : null;
                 if (more == null) {
                     values.add(value.toString());
@@ -68,13 +68,13 @@ public final class Csv {
                 }
                 value.append('\n');
                 text = more;
-                at = 0;
+                index = 0;
                 continue;
             }
-            char c = text.charAt(at++);
-            if (c == QUOTE && quoted && at < text.length() && text.charAt(at) == QUOTE) {
+            char c = text.charAt(index++);
+            if (c == QUOTE && quoted && index < text.length() && text.charAt(index) == QUOTE) {
                 value.append(QUOTE);
-                at++;
+                index++;
             } else if (c == QUOTE && (quoted || value.isEmpty())) {
                 quoted = !quoted;
                 quotedColumns.set(values.size());

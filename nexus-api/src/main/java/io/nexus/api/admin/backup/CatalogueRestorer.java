@@ -9,7 +9,7 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.allocation.PoolGroupAccess;
-import io.nexus.api.service.allocation.PoolGroupAccess.Found;
+import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
@@ -97,7 +97,7 @@ public final class CatalogueRestorer {
                 .thenCompose(found -> claim(found, claims, deadlineNanos));
     }
 
-    private CompletableFuture<List<Conflict>> claim(Found group, List<Allocation> claims, long deadlineNanos) {
+    private CompletableFuture<List<Conflict>> claim(ResolvedGroup group, List<Allocation> claims, long deadlineNanos) {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (Allocation claimed : claims) {
             Allocation here = here(group, claimed);
@@ -110,7 +110,7 @@ public final class CatalogueRestorer {
     }
 
     /** The claimed holding in terms of its pool as it is here; null: it needs no claim, or its pool has left the group. */
-    private static @Nullable Allocation here(Found group, Allocation claimed) {
+    private static @Nullable Allocation here(ResolvedGroup group, Allocation claimed) {
         PoolEntry pool = group.pools().stream()
                 .filter(each -> each.spec().id().equals(claimed.poolId()))
                 .findFirst()

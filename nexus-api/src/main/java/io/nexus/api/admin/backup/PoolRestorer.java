@@ -130,7 +130,7 @@ public final class PoolRestorer {
     }
 
     private PlacePool place(Backed backed) {
-        List<String> nodes = lone.nodes(backed.entry().spec(), "");
+        List<String> nodes = lone.candidateNodes(backed.entry().spec(), "");
         return new PlacePool(backed.origin(), backed.entry(), backed.ended(), nodes);
     }
 

@@ -108,7 +108,8 @@ public final class RecordRestorer {
                     if (problem.reason() != Reason.VERSION_MISMATCH) {
                         throw problem.exception();
                     }
-                    return new Conflict(view.kind().word() + " " + view.id(), "", "it was changed or deleted since");
+                    return new Conflict(
+                            view.kind().displayName() + " " + view.id(), "", "it was changed or deleted since");
                 });
     }
 

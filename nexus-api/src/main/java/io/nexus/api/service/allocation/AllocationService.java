@@ -57,13 +57,13 @@ public final class AllocationService {
     /** The metric label for every unknown pool id, so that callers cannot create unlimited label values. */
     private static final String UNKNOWN_POOL = "_unknown";
 
-    private static final ReadConsistency OWNERS = new ReadConsistency(null, 0, true);
+    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
 
     /**
      * Rejections that mean the allocation no longer exists. REQUEST_ID_REUSED means that the first attempt of the
      * request acted on an earlier allocation.
      */
-    private static final Set<Reason> GONE =
+    private static final Set<Reason> ALLOCATION_GONE =
             Set.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED, Reason.REQUEST_ID_REUSED);
 
     private final CommandRouter router;
@@ -72,26 +72,27 @@ public final class AllocationService {
     private final PoolCommands commands;
     private final CommandIds ids;
     private final PoolGroupLookups lookups;
-    private final SubscriberResolver resolver;
+    private final SubscriberResolver subscriberResolver;
     private final PoolGroupAccess groupAccess;
     private final PoolGroupCalls groupCalls;
-    private final DryRunService outlooks;
+    private final DryRunService dryRuns;
     private final LineLeaseService lineLeases;
     private final Meters meters;
 
-    public AllocationService(Ports ports) {
-        this.router = ports.router;
+    public AllocationService(Dependencies dependencies) {
+        this.router = dependencies.router;
         this.pins = new TargetPins(router);
-        this.poolResolver = ports.poolResolver;
-        this.ids = ports.ids;
-        this.commands = new PoolCommands(poolResolver, ports.router, ids);
-        this.lookups = new PoolGroupLookups(ports.lookups, poolResolver);
-        this.resolver = new SubscriberResolver(ports.lookups, poolResolver);
-        this.groupAccess = new PoolGroupAccess(poolResolver, commands, ports.router, ids, ports.groupReader);
+        this.poolResolver = dependencies.poolResolver;
+        this.ids = dependencies.ids;
+        this.commands = new PoolCommands(poolResolver, dependencies.router, ids);
+        this.lookups = new PoolGroupLookups(dependencies.lookups, poolResolver);
+        this.subscriberResolver = new SubscriberResolver(dependencies.lookups, poolResolver);
+        this.groupAccess =
+                new PoolGroupAccess(poolResolver, commands, dependencies.router, ids, dependencies.groupReader);
         this.groupCalls = new PoolGroupCalls(groupAccess);
-        this.outlooks = new DryRunService(groupAccess, resolver);
-        this.meters = ports.meters;
-        this.lineLeases = new LineLeaseService(groupAccess, meters, this::measure);
+        this.dryRuns = new DryRunService(groupAccess, subscriberResolver);
+        this.meters = dependencies.meters;
+        this.lineLeases = new LineLeaseService(groupAccess, meters, this::recordMetrics);
     }
 
     /** Returns the service for the leases of RADIUS logins. */
@@ -100,12 +101,12 @@ public final class AllocationService {
     }
 
     /** Returns the service that predicts the result of an allocate. */
-    public DryRunService outlooks() {
-        return outlooks;
+    public DryRunService dryRuns() {
+        return dryRuns;
     }
 
     /** The components that the service uses. */
-    public record Ports(
+    public record Dependencies(
             PoolResolver poolResolver,
 
             PoolGroupReader groupReader,
@@ -119,20 +120,20 @@ public final class AllocationService {
      *
      * @param created false if the identity already held the address
      */
-    public record Granted(AllocationView holding, boolean created, Token token) {
-        static Granted of(PoolCommands.Done done) {
-            return new Granted(one(done), done.outcome().changed(), done.token());
+    public record Granted(AllocationView view, boolean created, Token token) {
+        static Granted of(PoolCommands.Result result) {
+            return new Granted(firstView(result), result.accepted().changed(), result.token());
         }
 
         private Granted requestedAs(String subscriber) {
-            return new Granted(holding.requestedAs(subscriber), created, token);
+            return new Granted(view.requestedAs(subscriber), created, token);
         }
     }
 
     /** The result of a confirm or a renewal. */
-    public record Renewed(AllocationView holding, Token token) {
+    public record Renewed(AllocationView view, Token token) {
         private Renewed requestedAs(String subscriber) {
-            return new Renewed(holding.requestedAs(subscriber), token);
+            return new Renewed(view.requestedAs(subscriber), token);
         }
     }
 
@@ -142,13 +143,10 @@ public final class AllocationService {
      * @param token null unless exactly one command was applied, because a consistency token covers one segment
      */
     public record Released(
-            List<AllocationView> holdings, @Nullable Token token) {
+            List<AllocationView> views, @Nullable Token token) {
         private Released requestedAs(String subscriber) {
             return new Released(
-                    holdings.stream()
-                            .map(holding -> holding.requestedAs(subscriber))
-                            .toList(),
-                    token);
+                    views.stream().map(view -> view.requestedAs(subscriber)).toList(), token);
         }
     }
 
@@ -165,11 +163,12 @@ public final class AllocationService {
         long startNanos = System.nanoTime();
         return guarded(() -> allocate(AllocationSpec.of(request, isOffer, router.featureLevel()), deadlineNanos))
                 .thenApply(granted -> granted.requestedAs(request.getSubscriberId()))
-                .whenComplete((granted, thrown) -> measure(request.getPoolId(), startNanos, granted, thrown));
+                .whenComplete((granted, thrown) -> recordMetrics(request.getPoolId(), startNanos, granted, thrown));
     }
 
     private CompletableFuture<Granted> allocate(AllocationSpec spec, long deadlineNanos) {
-        return resolver.forAllocation(spec.holder(), spec.poolId(), spec.ip(), deadlineNanos)
+        return subscriberResolver
+                .forAllocation(spec.holder(), spec.poolId(), spec.ip(), deadlineNanos)
                 .thenCompose(holder -> poolResolver
                         .resolveGroup(spec.poolId(), deadlineNanos)
                         .thenCompose(group -> {
@@ -192,7 +191,7 @@ public final class AllocationService {
     private long commandId(AllocationSpec spec, boolean isPoolGroup) {
         String requestId = spec.idempotency().requestId();
         return isPoolGroup && spec.idempotency().hasReceipts(router)
-                ? ids.ofHolding(spec.kind(), spec.poolId(), spec.holder(), requestId)
+                ? ids.ofAllocation(spec.kind(), spec.poolId(), spec.holder(), requestId)
                 : ids.of(spec.kind(), spec.holder().subscriber(), requestId);
     }
 
@@ -207,8 +206,9 @@ public final class AllocationService {
     private CompletableFuture<Renewed> renew(RenewalSpec spec, long deadlineNanos) {
         String poolId = spec.poolId();
         Idempotency idempotency = spec.idempotency();
-        long commandId = ids.ofHolding(spec.kind(), poolId, spec.identity(), idempotency.requestId());
-        return resolver.forUpdate(spec.identity(), poolId, deadlineNanos)
+        long commandId = ids.ofAllocation(spec.kind(), poolId, spec.identity(), idempotency.requestId());
+        return subscriberResolver
+                .forUpdate(spec.identity(), poolId, deadlineNanos)
                 .thenCompose(holder -> poolResolver
                         .resolveGroup(poolId, deadlineNanos)
                         .thenCompose(group -> group.isPresent()
@@ -219,7 +219,7 @@ public final class AllocationService {
                                         idempotency,
                                         pool -> spec.command(pool, holder, 0),
                                         deadlineNanos)))
-                .thenApply(done -> new Renewed(one(done), done.token())
+                .thenApply(result -> new Renewed(firstView(result), result.token())
                         .requestedAs(spec.identity().subscriber()));
     }
 
@@ -236,14 +236,15 @@ public final class AllocationService {
         String subscriber = spec.identity().subscriber();
         Idempotency idempotency = spec.idempotency();
         long commandId = ids.of(spec.kind(), subscriber, idempotency.requestId());
-        Function<Identity, CompletableFuture<PoolCommands.Done>> release = holder -> poolResolver
+        Function<Identity, CompletableFuture<PoolCommands.Result>> release = holder -> poolResolver
                 .resolveGroup(poolId, deadlineNanos)
                 .thenCompose(group -> group.isPresent()
                         ? groupCalls.release(group.get(), holder, spec, commandId, deadlineNanos)
                         : commands.submit(
                                 poolId, commandId, idempotency, pool -> spec.command(pool, holder, 0), deadlineNanos));
-        return resolver.release(spec.identity(), poolId, release, deadlineNanos)
-                .thenApply(done -> new Released(all(done), done.token()).requestedAs(subscriber));
+        return subscriberResolver
+                .release(spec.identity(), poolId, release, deadlineNanos)
+                .thenApply(result -> new Released(allViews(result), result.token()).requestedAs(subscriber));
     }
 
     /**
@@ -257,17 +258,27 @@ public final class AllocationService {
             String subscriber, @Nullable String poolId, long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             long ttl = RequestValidator.ttl(ttlSeconds, null);
-            return held("renew all", subscriber, poolId, all -> confirmed(all, poolId), idempotency, deadlineNanos)
-                    .thenCompose(allocations -> each(
+            return findTargets(
+                            "renew all",
+                            subscriber,
+                            poolId,
+                            all -> withoutGroupOffers(all, poolId),
+                            idempotency,
+                            deadlineNanos)
+                    .thenCompose(allocations -> submitForEach(
                             allocations,
-                            held -> commands.submitOnce(
-                                    held.poolId(),
-                                    ids.ofHolding("renew all", held.poolId(), held.owner(), idempotency.requestId()),
+                            allocation -> commands.submitOnce(
+                                    allocation.poolId(),
+                                    ids.ofAllocation(
+                                            "renew all",
+                                            allocation.poolId(),
+                                            allocation.owner(),
+                                            idempotency.requestId()),
                                     idempotency,
-                                    pool -> new Command.Renew(held.instance(), held.owner(), ttl),
+                                    pool -> new Command.Renew(allocation.instance(), allocation.owner(), ttl),
                                     deadlineNanos)))
                     .thenApply(all -> all.stream()
-                            .map(done -> new Renewed(one(done), done.token()).requestedAs(subscriber))
+                            .map(result -> new Renewed(firstView(result), result.token()).requestedAs(subscriber))
                             .toList());
         });
     }
@@ -280,23 +291,30 @@ public final class AllocationService {
      */
     public CompletableFuture<Released> releaseAll(
             String subscriber, @Nullable String poolId, Idempotency idempotency, long deadlineNanos) {
-        return guarded(() -> held("release all", subscriber, poolId, all -> all, idempotency, deadlineNanos)
+        return guarded(() -> findTargets("release all", subscriber, poolId, all -> all, idempotency, deadlineNanos)
                 .thenCompose(allocations -> MultiSegmentChange.all(allocations.stream()
-                        .map(held -> orGone(commands.submit(
-                                held.poolId(),
-                                ids.ofHolding("release all", held.poolId(), held.owner(), idempotency.requestId()),
+                        .map(allocation -> emptyIfGone(commands.submit(
+                                allocation.poolId(),
+                                ids.ofAllocation(
+                                        "release all",
+                                        allocation.poolId(),
+                                        allocation.owner(),
+                                        idempotency.requestId()),
                                 idempotency,
-                                pool -> release(held),
+                                pool -> release(allocation),
                                 deadlineNanos)))
                         .toList()))
                 .thenApply(all -> new Released(
-                                all.stream().flatMap(done -> all(done).stream()).toList(),
+                                all.stream()
+                                        .flatMap(result -> allViews(result).stream())
+                                        .toList(),
                                 all.size() == 1 ? all.get(0).token() : null)
                         .requestedAs(subscriber)));
     }
 
-    private static Command release(Allocation held) {
-        return new Command.Release(held.instance(), held.owner(), held.prefix(), held.causalLength());
+    private static Command release(Allocation allocation) {
+        return new Command.Release(
+                allocation.instance(), allocation.owner(), allocation.prefix(), allocation.causalLength());
     }
 
     /**
@@ -305,7 +323,7 @@ public final class AllocationService {
      *
      * @param poolId the id in the request; null for all pools
      */
-    private List<Allocation> confirmed(List<Allocation> allocations, @Nullable String poolId) {
+    private List<Allocation> withoutGroupOffers(List<Allocation> allocations, @Nullable String poolId) {
         boolean isOnePool = poolId != null && poolResolver.localGroup(poolId) == null;
         return allocations.stream()
                 .filter(allocation ->
@@ -314,7 +332,7 @@ public final class AllocationService {
     }
 
     /** Finds the allocations for a bulk call. A retry gets only those that its first attempt selected. */
-    private CompletableFuture<List<Allocation>> held(
+    private CompletableFuture<List<Allocation>> findTargets(
             String kind,
             String subscriber,
             @Nullable String poolId,
@@ -324,7 +342,7 @@ public final class AllocationService {
         String id = RequestValidator.subscriber(subscriber);
         String pool = poolId == null ? null : RequestValidator.pool("pool_id", poolId);
         long pinId = ids.of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());
-        return lookups.bySubscriber(id, pool, OWNERS, deadlineNanos).thenCompose(answer -> {
+        return lookups.bySubscriber(id, pool, LINEARIZABLE, deadlineNanos).thenCompose(answer -> {
             List<Allocation> selected = select.apply(answer.allocations());
             return pins.retain(META_SEGMENT, pinId, idempotency, selected, TargetPins::key, deadlineNanos)
                     .thenApply(pinned -> {
@@ -341,12 +359,12 @@ public final class AllocationService {
         });
     }
 
-    private static CompletableFuture<List<PoolCommands.Done>> each(
-            List<Allocation> allocations, Function<Allocation, CompletableFuture<PoolCommands.Done>> command) {
-        CompletableFuture<List<PoolCommands.Done>> all = CompletableFuture.completedFuture(new ArrayList<>());
+    private static CompletableFuture<List<PoolCommands.Result>> submitForEach(
+            List<Allocation> allocations, Function<Allocation, CompletableFuture<PoolCommands.Result>> command) {
+        CompletableFuture<List<PoolCommands.Result>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (Allocation allocation : allocations) {
-            all = all.thenCombine(orGone(command.apply(allocation)), (list, done) -> {
-                done.ifPresent(list::add);
+            all = all.thenCombine(emptyIfGone(command.apply(allocation)), (list, result) -> {
+                result.ifPresent(list::add);
                 return list;
             });
         }
@@ -354,17 +372,18 @@ public final class AllocationService {
     }
 
     /** Maps the failure to an empty result if another request has released the allocation since the lookup. */
-    private static CompletableFuture<Optional<PoolCommands.Done>> orGone(CompletableFuture<PoolCommands.Done> part) {
+    private static CompletableFuture<Optional<PoolCommands.Result>> emptyIfGone(
+            CompletableFuture<PoolCommands.Result> part) {
         return part.thenApply(Optional::of).exceptionally(thrown -> {
             Problem problem = Problems.of(thrown);
-            if (!GONE.contains(problem.reason())) {
+            if (!ALLOCATION_GONE.contains(problem.reason())) {
                 throw problem.exception();
             }
             return Optional.empty();
         });
     }
 
-    private void measure(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown) {
+    private void recordMetrics(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown) {
         String result;
         String pool = poolId;
         if (granted != null) {
@@ -379,13 +398,13 @@ public final class AllocationService {
         meters.allocateLatency().record(nanos);
     }
 
-    private static AllocationView one(PoolCommands.Done done) {
-        return new AllocationView(done.outcome().allocations().get(0), done.pool());
+    private static AllocationView firstView(PoolCommands.Result result) {
+        return new AllocationView(result.accepted().allocations().get(0), result.pool());
     }
 
-    private static List<AllocationView> all(PoolCommands.Done done) {
-        return done.outcome().allocations().stream()
-                .map(allocation -> new AllocationView(allocation, done.pool()))
+    private static List<AllocationView> allViews(PoolCommands.Result result) {
+        return result.accepted().allocations().stream()
+                .map(allocation -> new AllocationView(allocation, result.pool()))
                 .toList();
     }
 }

@@ -57,7 +57,7 @@ record AllocationSpec(
                 isOffer ? RequestValidator.offerTtl(ttl, type) : RequestValidator.ttl(ttl, type),
                 isOffer,
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
-                RequestValidator.length(request.getPrefixLength()),
+                RequestValidator.prefixLength(request.getPrefixLength()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 null);
     }
@@ -118,7 +118,7 @@ record AllocationSpec(
     }
 
     private @Nullable Prefix requested(PoolEntry pool) {
-        RequestValidator.length(prefixLength, pool.spec());
+        RequestValidator.prefixLength(prefixLength, pool.spec());
         return RequestValidator.requested(ip, pool.spec());
     }
 

@@ -44,34 +44,35 @@ import org.slf4j.LoggerFactory;
  */
 public final class BindingSweeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BindingSweeper.class);
-    private static final long PAUSE_SECONDS = 10;
+    private static final long INTERVAL_SECONDS = 10;
     static final int ROWS_PER_SLICE = 512;
     /** How long a claim outlives its allocation. This is as long as the state machine remembers commands. */
-    static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(10);
+    static final long RETENTION_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private static final int GONE_MAX = 100_000;
-    private static final byte[] START = RowKeys.allOf(RowKeys.SEAT);
+    private static final int TRACKED_CLAIMS_MAX = 100_000;
+    private static final byte[] CLAIMS_PREFIX = RowKeys.allOf(RowKeys.SEAT);
 
     private final NodeStore store;
     private final StorePoolDirectory directory;
-    private final RaftGroupView groups;
+    private final RaftGroupView raftGroups;
     private final CommandRouter router;
     private final CommandIds ids;
     private final String selfId;
-    private final Map<Integer, byte[]> next = new HashMap<>();
-    private final Map<ByteBuffer, Long> goneSince = new HashMap<>();
-    private final ScheduledExecutorService thread = Threads.named("claim-sweep").scheduler();
+    private final Map<Integer, byte[]> cursors = new HashMap<>();
+    private final Map<ByteBuffer, Long> obsoleteSinceNanos = new HashMap<>();
+    private final ScheduledExecutorService scheduler =
+            Threads.named("claim-sweep").scheduler();
 
     public BindingSweeper(
             NodeStore store,
             StorePoolDirectory directory,
-            RaftGroupView groups,
+            RaftGroupView raftGroups,
             CommandRouter router,
             CommandIds ids,
             String selfId) {
         this.store = store;
         this.directory = directory;
-        this.groups = groups;
+        this.raftGroups = raftGroups;
         this.router = router;
         this.ids = ids;
         this.selfId = selfId;
@@ -83,21 +84,21 @@ public final class BindingSweeper implements AutoCloseable {
      * @param segments the number of segments, without the meta group
      */
     public void start(int segments) {
-        ScheduledFuture<?> unused = thread.scheduleWithFixedDelay(
+        ScheduledFuture<?> unused = scheduler.scheduleWithFixedDelay(
                 () -> {
                     for (int segment = 1; segment <= segments; segment++) {
-                        quietly(segment);
+                        sweepIfLeader(segment);
                     }
                 },
-                PAUSE_SECONDS,
-                PAUSE_SECONDS,
+                INTERVAL_SECONDS,
+                INTERVAL_SECONDS,
                 TimeUnit.SECONDS);
     }
 
-    private void quietly(int segment) {
+    private void sweepIfLeader(int segment) {
         try {
-            if (selfId.equals(groups.leader(segment))) {
-                slice(segment, System.nanoTime());
+            if (selfId.equals(raftGroups.leader(segment))) {
+                sweepSlice(segment, System.nanoTime());
             }
         } catch (RuntimeException e) {
             LOG.atWarn().addKeyValue("segment", segment).setCause(e).log("Failed to scan pool group claims");
@@ -105,40 +106,40 @@ public final class BindingSweeper implements AutoCloseable {
     }
 
     /** Scans the next slice of the segment's claims, and starts over after the last one. */
-    void slice(int segment, long nowNanos) {
-        byte[][] last = {START};
-        int[] seen = {0};
-        store.segment(segment).scan(START, next.getOrDefault(segment, START), (key, value) -> {
+    void sweepSlice(int segment, long nowNanos) {
+        byte[][] lastKey = {CLAIMS_PREFIX};
+        int[] scanned = {0};
+        store.segment(segment).scan(CLAIMS_PREFIX, cursors.getOrDefault(segment, CLAIMS_PREFIX), (key, value) -> {
             if (SeatKeys.isSeat(key)) {
-                look(segment, key, SeatRow.decode(value).claimed(), nowNanos);
+                deleteIfObsolete(segment, key, SeatRow.decode(value).claimed(), nowNanos);
             }
-            last[0] = key.clone();
-            return ++seen[0] < ROWS_PER_SLICE;
+            lastKey[0] = key.clone();
+            return ++scanned[0] < ROWS_PER_SLICE;
         });
-        next.put(segment, seen[0] < ROWS_PER_SLICE ? START : last[0]);
+        cursors.put(segment, scanned[0] < ROWS_PER_SLICE ? CLAIMS_PREFIX : lastKey[0]);
     }
 
-    private void look(int segment, byte[] key, Allocation claimed, long nowNanos) {
-        ByteBuffer name = ByteBuffer.wrap(key.clone());
+    private void deleteIfObsolete(int segment, byte[] key, Allocation claimed, long nowNanos) {
+        ByteBuffer claimKey = ByteBuffer.wrap(key.clone());
         int group = SeatKeys.group(key);
         if (!directory.further().isGone(group)) {
-            if (!isGone(claimed)) {
-                goneSince.remove(name);
+            if (!hasEnded(claimed)) {
+                obsoleteSinceNanos.remove(claimKey);
                 return;
             }
-            if (goneSince.size() >= GONE_MAX) {
-                goneSince.clear(); // bounds memory; the retention time restarts for these claims
+            if (obsoleteSinceNanos.size() >= TRACKED_CLAIMS_MAX) {
+                obsoleteSinceNanos.clear(); // bounds memory; the retention time restarts for these claims
             }
-            Long since = goneSince.putIfAbsent(name, nowNanos);
-            if (since == null || nowNanos - since < KEEP_NANOS) {
+            Long since = obsoleteSinceNanos.putIfAbsent(claimKey, nowNanos);
+            if (since == null || nowNanos - since < RETENTION_NANOS) {
                 return;
             }
         }
-        goneSince.remove(name);
+        obsoleteSinceNanos.remove(claimKey);
         ForgetClaim command = new ForgetClaim(group, claimed.owner(), Holding.of(claimed));
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PAUSE_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS);
         CompletableFuture<CommandResult> unused = router.submit(segment, ids.next(), command, deadline)
-                .whenComplete((decided, thrown) -> {
+                .whenComplete((result, thrown) -> {
                     if (thrown != null) {
                         LOG.atDebug()
                                 .addKeyValue("segment", segment)
@@ -148,22 +149,22 @@ public final class BindingSweeper implements AutoCloseable {
     }
 
     /** Returns true if the local replica shows that the allocation has ended and is not on hold for its holder. */
-    private boolean isGone(Allocation claimed) {
+    private boolean hasEnded(Allocation claimed) {
         PoolEntry pool = directory.byInstance(claimed.instance());
         if (pool == null) {
             return false;
         }
         SegmentStore rows = store.segment(pool.segment());
         Position position = rows.position();
-        Token made = new Token(pool.segment(), claimed.incarnation(), claimed.seq());
-        if (position == null || PositionWaiters.coverage(rows, position, made) != Coverage.SATISFIED) {
+        Token createdAt = new Token(pool.segment(), claimed.incarnation(), claimed.seq());
+        if (position == null || PositionWaiters.coverage(rows, position, createdAt) != Coverage.SATISFIED) {
             return false;
         }
         byte[] value = rows.get(RowKeys.allocation(claimed.instance(), claimed.unit()));
-        return !isOf(claimed, value == null ? null : UnitRow.decode(value));
+        return !belongsToHolder(claimed, value == null ? null : UnitRow.decode(value));
     }
 
-    private static boolean isOf(Allocation claimed, @Nullable UnitRow row) {
+    private static boolean belongsToHolder(Allocation claimed, @Nullable UnitRow row) {
         if (row instanceof AllocationRow allocation) {
             return allocation.owner().equals(claimed.owner());
         }
@@ -174,6 +175,6 @@ public final class BindingSweeper implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

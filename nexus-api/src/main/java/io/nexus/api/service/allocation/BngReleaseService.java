@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  */
 public final class BngReleaseService {
     /** The number of pools that one call releases concurrently in a segment, or in a pool group. */
-    private static final int UNDER_WAY_MAX = 16;
+    private static final int IN_FLIGHT_MAX = 16;
 
     private final TargetPins pins;
     private final PoolDirectory directory;
@@ -51,8 +51,8 @@ public final class BngReleaseService {
 
     /** The number of allocations released in one pool. */
     public record PoolRelease(String poolId, long released, Token token) {
-        private PoolRelease after(PoolRelease before) {
-            return new PoolRelease(poolId, before.released + released, token);
+        private PoolRelease plus(PoolRelease earlier) {
+            return new PoolRelease(poolId, earlier.released + released, token);
         }
     }
 
@@ -74,18 +74,18 @@ public final class BngReleaseService {
      * @param poolId the id of a pool or a pool group; empty for all pools
      * @param requestId empty for none
      */
-    public CompletableFuture<Released> release(String gateway, String poolId, String requestId, long deadlineNanos) {
-        return release(gateway, poolId, requestId, 0, deadlineNanos);
+    public CompletableFuture<Released> release(String bngId, String poolId, String requestId, long deadlineNanos) {
+        return release(bngId, poolId, requestId, 0, deadlineNanos);
     }
 
     /** A retry leaves out pools that were created, or added to the group, after its first attempt. */
     public CompletableFuture<Released> release(
-            String gateway, String poolId, String requestId, long retryAgeMillis, long deadlineNanos) {
+            String bngId, String poolId, String requestId, long retryAgeMillis, long deadlineNanos) {
         return guarded(() -> {
-            requireGateway(gateway);
+            requireBngId(bngId);
             Idempotency idempotency = Idempotency.of(requestId, retryAgeMillis);
-            Call call = new Call(gateway, idempotency, 0, deadlineNanos);
-            long pinId = ids.of("pools of gateway release in " + poolId, gateway, idempotency.requestId());
+            Call call = new Call(bngId, idempotency, 0, deadlineNanos);
+            long pinId = ids.of("pools of gateway release in " + poolId, bngId, idempotency.requestId());
             if (poolId.isEmpty()) {
                 // Instance numbers only grow, so the highest one stands for all pools that exist.
                 long newest = directory.all().stream()
@@ -93,7 +93,7 @@ public final class BngReleaseService {
                         .max()
                         .orElse(0);
                 return pins.pin(META_SEGMENT, pinId, idempotency, List.of(newest), deadlineNanos)
-                        .thenCompose(first -> call.inAll(first.get(0)));
+                        .thenCompose(first -> call.releaseInAllPools(first.get(0)));
             }
             String id = RequestValidator.pool("pool_id", poolId);
             return poolResolver
@@ -106,8 +106,8 @@ public final class BngReleaseService {
                                             group.get().pools(),
                                             pool -> ids.of("pool", pool, ""),
                                             deadlineNanos)
-                                    .thenCompose(call::inSome)
-                            : call.in(id).thenApply(List::of))
+                                    .thenCompose(call::releaseInPools)
+                            : call.releaseInPool(id).thenApply(List::of))
                     .thenApply(BngReleaseService::released);
         });
     }
@@ -118,18 +118,18 @@ public final class BngReleaseService {
      *
      * @param restartedMillis the time of the restart by the cluster's clock; must be positive
      */
-    public CompletableFuture<Released> releaseIdle(String gateway, long restartedMillis, long deadlineNanos) {
+    public CompletableFuture<Released> releaseIdle(String bngId, long restartedMillis, long deadlineNanos) {
         return guarded(() -> {
-            requireGateway(gateway);
-            return new Call(gateway, Idempotency.NONE, restartedMillis, deadlineNanos).inAll(Long.MAX_VALUE);
+            requireBngId(bngId);
+            return new Call(bngId, Idempotency.NONE, restartedMillis, deadlineNanos).releaseInAllPools(Long.MAX_VALUE);
         });
     }
 
-    private static void requireGateway(String gateway) {
-        if (gateway.isEmpty()) {
+    private static void requireBngId(String bngId) {
+        if (bngId.isEmpty()) {
             throw Problem.field("gateway_id", "A BNG id is required.").exception();
         }
-        RequestValidator.gateway(gateway);
+        RequestValidator.bngId(bngId);
     }
 
     private static Released released(List<PoolRelease> all) {
@@ -140,80 +140,85 @@ public final class BngReleaseService {
     }
 
     private final class Call {
-        private final String gateway;
+        private final String bngId;
         private final Idempotency idempotency;
         private final long idleSinceMillis; // 0 releases all allocations
         private final long deadlineNanos;
 
-        Call(String gateway, Idempotency idempotency, long idleSinceMillis, long deadlineNanos) {
-            this.gateway = gateway;
+        Call(String bngId, Idempotency idempotency, long idleSinceMillis, long deadlineNanos) {
+            this.bngId = bngId;
             this.idempotency = idempotency;
             this.idleSinceMillis = idleSinceMillis;
             this.deadlineNanos = deadlineNanos;
         }
 
-        CompletableFuture<PoolRelease> in(String poolId) {
+        CompletableFuture<PoolRelease> releaseInPool(String poolId) {
             if (idleSinceMillis != 0) {
-                return idleIn(poolId, 0);
+                return releaseIdleInPool(poolId, 0);
             }
-            long commandId = ids.of("release gateway in " + poolId, gateway, idempotency.requestId());
+            long commandId = ids.of("release gateway in " + poolId, bngId, idempotency.requestId());
             return commands.submit(
                             poolId,
                             commandId,
                             idempotency,
-                            pool -> new ReleaseGateway(pool.instance(), gateway),
+                            pool -> new ReleaseGateway(pool.instance(), bngId),
                             deadlineNanos)
-                    .thenApply(done -> new PoolRelease(poolId, done.outcome().count(), done.token()));
+                    .thenApply(
+                            result -> new PoolRelease(poolId, result.accepted().count(), result.token()));
         }
 
         /** Releases idle leases in chunks, one command each, so that other requests are not delayed for long. */
-        private CompletableFuture<PoolRelease> idleIn(String poolId, long fromUnit) {
-            Function<PoolEntry, Command> part =
-                    pool -> new ReleaseGateway(pool.instance(), gateway, idleSinceMillis, fromUnit);
-            return commands.submit(poolId, ids.next(), part, deadlineNanos).thenCompose(done -> {
-                ReleasedPart released = (ReleasedPart) done.decided();
-                PoolRelease some = new PoolRelease(poolId, released.count(), done.token());
-                return released.nextUnit() == 0
-                        ? CompletableFuture.completedFuture(some)
-                        : idleIn(poolId, released.nextUnit()).thenApply(more -> more.after(some));
-            });
+        private CompletableFuture<PoolRelease> releaseIdleInPool(String poolId, long fromUnit) {
+            Function<PoolEntry, Command> chunkCommand =
+                    pool -> new ReleaseGateway(pool.instance(), bngId, idleSinceMillis, fromUnit);
+            return commands.submit(poolId, ids.next(), chunkCommand, deadlineNanos)
+                    .thenCompose(result -> {
+                        ReleasedPart released = (ReleasedPart) result.rawOutcome();
+                        PoolRelease chunk = new PoolRelease(poolId, released.count(), result.token());
+                        return released.nextUnit() == 0
+                                ? CompletableFuture.completedFuture(chunk)
+                                : releaseIdleInPool(poolId, released.nextUnit()).thenApply(more -> more.plus(chunk));
+                    });
         }
 
         /** Processes the segments independently, so that a segment without a leader delays no other. */
-        CompletableFuture<Released> inAll(long instanceMax) {
+        CompletableFuture<Released> releaseInAllPools(long instanceMax) {
             Map<Integer, List<String>> bySegment = directory.all().stream()
                     .filter(pool -> pool.instance() <= instanceMax)
                     .collect(Collectors.groupingBy(
                             PoolEntry::segment,
                             TreeMap::new,
                             Collectors.mapping(pool -> pool.spec().id(), Collectors.toList())));
-            return together(bySegment.values().stream().map(this::inSome).toList())
+            return awaitAll(bySegment.values().stream()
+                            .map(this::releaseInPools)
+                            .toList())
                     .thenApply(BngReleaseService::released);
         }
 
         /** Processes the pools in batches. A failure in one batch does not stop the later ones. */
-        CompletableFuture<List<PoolRelease>> inSome(List<String> poolIds) {
-            int some = Math.min(poolIds.size(), UNDER_WAY_MAX);
-            CompletableFuture<List<PoolRelease>> first = together(
-                    poolIds.subList(0, some).stream().map(this::inOneOfAll).toList());
-            if (some == poolIds.size()) {
+        CompletableFuture<List<PoolRelease>> releaseInPools(List<String> poolIds) {
+            int batchSize = Math.min(poolIds.size(), IN_FLIGHT_MAX);
+            CompletableFuture<List<PoolRelease>> first = awaitAll(poolIds.subList(0, batchSize).stream()
+                    .map(this::releaseIfPoolExists)
+                    .toList());
+            if (batchSize == poolIds.size()) {
                 return first;
             }
-            CompletableFuture<List<PoolRelease>> others = first.handle((done, thrown) -> done)
-                    .thenCompose(done -> inSome(poolIds.subList(some, poolIds.size())));
-            return together(List.of(first, others));
+            CompletableFuture<List<PoolRelease>> others = first.handle((result, thrown) -> result)
+                    .thenCompose(result -> releaseInPools(poolIds.subList(batchSize, poolIds.size())));
+            return awaitAll(List.of(first, others));
         }
 
         /** Waits for all futures, and then fails if any of them failed. */
-        private static CompletableFuture<List<PoolRelease>> together(List<CompletableFuture<List<PoolRelease>>> all) {
+        private static CompletableFuture<List<PoolRelease>> awaitAll(List<CompletableFuture<List<PoolRelease>>> all) {
             return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                    .thenApply(done ->
+                    .thenApply(result ->
                             all.stream().flatMap(one -> one.join().stream()).toList());
         }
 
         /** Treats a pool that was deleted in the meantime as having nothing to release. */
-        private CompletableFuture<List<PoolRelease>> inOneOfAll(String poolId) {
-            return in(poolId).thenApply(one -> List.of(one)).exceptionally(thrown -> {
+        private CompletableFuture<List<PoolRelease>> releaseIfPoolExists(String poolId) {
+            return releaseInPool(poolId).thenApply(one -> List.of(one)).exceptionally(thrown -> {
                 Problem problem = Problems.of(thrown);
                 if (problem.reason() == Reason.NO_SUCH_POOL || problem.reason() == Reason.POOL_SEALED) {
                     return List.of();

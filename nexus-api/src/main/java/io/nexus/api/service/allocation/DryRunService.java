@@ -24,69 +24,72 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class DryRunService {
     /** These errors fail the dry run itself. Any other error is reported as the predicted result. */
-    private static final Set<Reason> MISTAKES = EnumSet.of(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL);
+    private static final Set<Reason> REQUEST_ERRORS = EnumSet.of(Reason.INVALID_FIELD, Reason.NO_SUCH_POOL);
 
-    private final PoolGroupAccess ports;
-    private final SubscriberResolver resolver;
+    private final PoolGroupAccess access;
+    private final SubscriberResolver subscriberResolver;
 
-    DryRunService(PoolGroupAccess ports, SubscriberResolver resolver) {
-        this.resolver = resolver;
-        this.ports = ports;
+    DryRunService(PoolGroupAccess access, SubscriberResolver subscriberResolver) {
+        this.subscriberResolver = subscriberResolver;
+        this.access = access;
     }
 
     /** Returns one result for a pool, or one for each pool of a pool group in the order that an allocate tries them. */
-    public CompletableFuture<List<DryRunResult>> foresee(ExplainRequest request, long deadlineNanos) {
+    public CompletableFuture<List<DryRunResult>> predict(ExplainRequest request, long deadlineNanos) {
         return Futures.guarded(() -> {
-            Identity given = RequestValidator.identity(
+            Identity identity = RequestValidator.identity(
                     request.getSubscriberId(),
                     request.getDuid(),
                     request.getIaid(),
-                    ports.router().featureLevel());
+                    access.router().featureLevel());
             String poolId = RequestValidator.pool("pool_id", request.getPoolId());
             byte[] mac = RequestValidator.mac(request.getMac());
-            int length = RequestValidator.length(request.getPrefixLength());
-            return ports.poolResolver()
+            int length = RequestValidator.prefixLength(request.getPrefixLength());
+            return access.poolResolver()
                     .resolveGroup(poolId, deadlineNanos)
                     .thenCompose(group -> group.isEmpty()
-                            ? ports.poolResolver()
+                            ? access.poolResolver()
                                     .resolvePool("pool_id", poolId, deadlineNanos)
                                     .thenApply(List::of)
-                            : ports.resolve(group.get(), deadlineNanos)
+                            : access.resolve(group.get(), deadlineNanos)
                                     .thenApply(found -> found.candidates(request.getIp(), length)))
-                    .thenCompose(pools -> resolver.forAllocation(given, poolId, request.getIp(), deadlineNanos)
-                            .thenCompose(owner -> each(pools, owner, mac, request.getIp(), deadlineNanos)));
+                    .thenCompose(pools -> subscriberResolver
+                            .forAllocation(identity, poolId, request.getIp(), deadlineNanos)
+                            .thenCompose(holder -> predictAll(pools, holder, mac, request.getIp(), deadlineNanos)));
         });
     }
 
-    private CompletableFuture<List<DryRunResult>> each(
-            List<PoolEntry> pools, Identity owner, byte[] mac, String ip, long deadlineNanos) {
+    private CompletableFuture<List<DryRunResult>> predictAll(
+            List<PoolEntry> pools, Identity holder, byte[] mac, String ip, long deadlineNanos) {
         CompletableFuture<List<DryRunResult>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (PoolEntry pool : pools) {
-            all = all.thenCombine(of(pool.spec().id(), owner, mac, ip, deadlineNanos), (list, outlook) -> {
-                list.add(outlook);
-                return list;
-            });
+            all = all.thenCombine(
+                    predictInPool(pool.spec().id(), holder, mac, ip, deadlineNanos), (list, prediction) -> {
+                        list.add(prediction);
+                        return list;
+                    });
         }
         return all;
     }
 
-    private CompletableFuture<DryRunResult> of(
-            String poolId, Identity owner, byte[] mac, String ip, long deadlineNanos) {
-        CompletableFuture<PoolCommands.Done> asked = ports.commands()
+    private CompletableFuture<DryRunResult> predictInPool(
+            String poolId, Identity holder, byte[] mac, String ip, long deadlineNanos) {
+        CompletableFuture<PoolCommands.Result> submitted = access.commands()
                 .submit(
                         poolId,
-                        ports.ids().next(),
+                        access.ids().next(),
                         pool -> new Command.Foresee(new Command.Allocate(
-                                pool.instance(), owner, mac, RequestValidator.requested(ip, pool.spec()), null, 0)),
+                                pool.instance(), holder, mac, RequestValidator.requested(ip, pool.spec()), null, 0)),
                         deadlineNanos);
         return Futures.either(
-                asked,
-                done -> CompletableFuture.completedFuture(new DryRunResult(poolId, (Foreseen) done.decided(), null)),
-                problem -> refused(poolId, problem));
+                submitted,
+                result -> CompletableFuture.completedFuture(
+                        new DryRunResult(poolId, (Foreseen) result.rawOutcome(), null)),
+                problem -> rejected(poolId, problem));
     }
 
-    private static CompletableFuture<DryRunResult> refused(String poolId, Problem problem) {
-        return MISTAKES.contains(problem.reason())
+    private static CompletableFuture<DryRunResult> rejected(String poolId, Problem problem) {
+        return REQUEST_ERRORS.contains(problem.reason())
                 ? CompletableFuture.failedFuture(problem.exception())
                 : CompletableFuture.completedFuture(new DryRunResult(poolId, null, problem));
     }

@@ -42,7 +42,7 @@ public final class LineLeaseService {
     private static final Logger LOG = LoggerFactory.getLogger(LineLeaseService.class);
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-    private final PoolGroupAccess ports;
+    private final PoolGroupAccess access;
     private final Meters meters;
     private final AllocationMeter allocationMeter;
 
@@ -51,8 +51,8 @@ public final class LineLeaseService {
         void measure(String poolId, long startNanos, @Nullable Granted granted, @Nullable Throwable thrown);
     }
 
-    LineLeaseService(PoolGroupAccess ports, Meters meters, AllocationMeter allocationMeter) {
-        this.ports = ports;
+    LineLeaseService(PoolGroupAccess access, Meters meters, AllocationMeter allocationMeter) {
+        this.access = access;
         this.meters = meters;
         this.allocationMeter = allocationMeter;
     }
@@ -67,44 +67,44 @@ public final class LineLeaseService {
 
     /** False until the cluster's upgrade is finalized. */
     public boolean isAvailable() {
-        return ports.router().featureLevel() >= FeatureLevel.LEVEL_1;
+        return access.router().featureLevel() >= FeatureLevel.LEVEL_1;
     }
 
     /** A number that no other call returns, on any node. */
     public long uniqueNumber() {
-        return CommandIds.after(ports.ids().next());
+        return CommandIds.after(access.ids().next());
     }
 
     /** Reads the subscriber's allocations and held addresses from the local replicas. */
     public CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
-        return Futures.guarded(() -> ports.reader().unitsOf(subscriber));
+        return Futures.guarded(() -> access.reader().unitsOf(subscriber));
     }
 
     /** Returns the pools that this node knows. */
     public PoolDirectory directory() {
-        return ports.reader().directory();
+        return access.reader().directory();
     }
 
     /** True if this node knows a pool or a pool group of that id. */
     public boolean isKnown(String id) {
-        return ports.poolResolver().localGroup(id) != null || directory().byId(id) != null;
+        return access.poolResolver().localGroup(id) != null || directory().byId(id) != null;
     }
 
     /** True if the pool's leader would give the subscriber a reserved address. */
     public CompletableFuture<Boolean> hasReservation(String subscriber, String poolId, long deadlineNanos) {
-        Function<PoolEntry, Command> question = pool -> new Command.Foresee(
+        Function<PoolEntry, Command> dryRun = pool -> new Command.Foresee(
                 new Command.Allocate(pool.instance(), Identity.of(subscriber), new byte[0], null, null, 0));
-        return ports.commands()
-                .submit(poolId, ports.ids().next(), question, deadlineNanos)
-                .handle((done, thrown) -> done != null
-                        && done.decided() instanceof Outcome.Foreseen foreseen
+        return access.commands()
+                .submit(poolId, access.ids().next(), dryRun, deadlineNanos)
+                .handle((result, thrown) -> result != null
+                        && result.rawOutcome() instanceof Outcome.Foreseen foreseen
                         && foreseen.prospect() == Prospect.RESERVED);
     }
 
     /** Allocates under the first of the identities that the leader accepts for the login's line. */
     public CompletableFuture<Granted> login(Request request, List<Identity> identities, long deadlineNanos) {
         long startNanos = System.nanoTime();
-        return Futures.guarded(() -> ports.poolResolver()
+        return Futures.guarded(() -> access.poolResolver()
                         .resolveGroup(request.poolId, deadlineNanos)
                         .thenCompose(group -> login(request, group, identities.iterator(), deadlineNanos)))
                 .whenComplete(
@@ -113,9 +113,9 @@ public final class LineLeaseService {
 
     private CompletableFuture<Granted> login(
             Request request, Optional<GroupEntry> group, Iterator<Identity> identities, long deadlineNanos) {
-        Identity owner = identities.next();
+        Identity holder = identities.next();
         AllocationSpec spec = new AllocationSpec(
-                owner,
+                holder,
                 request.poolId,
                 RequestValidator.mac(request.mac),
                 request.ip,
@@ -126,10 +126,10 @@ public final class LineLeaseService {
                 0,
                 Idempotency.NONE,
                 request.attempt);
-        long commandId = ports.ids().next();
+        long commandId = access.ids().next();
         CompletableFuture<Granted> granted = group.isPresent()
-                ? PoolGroupAllocator.allocate(ports, group.get(), spec, commandId, deadlineNanos)
-                : ports.commands()
+                ? PoolGroupAllocator.allocate(access, group.get(), spec, commandId, deadlineNanos)
+                : access.commands()
                         .submit(request.poolId, commandId, spec::command, deadlineNanos)
                         .thenApply(Granted::of);
         return Futures.either(granted, CompletableFuture::completedFuture, problem -> {
@@ -141,7 +141,7 @@ public final class LineLeaseService {
                                 Reason.OVERLOADED,
                                 RETRY_AFTER,
                                 "This node has not caught up with the leases of %s. Try again.",
-                                owner.subscriber())
+                                holder.subscriber())
                         .exception();
             }
             return login(request, group, identities, deadlineNanos);
@@ -153,8 +153,8 @@ public final class LineLeaseService {
             String poolId, Function<PoolEntry, SessionCommand> command, long deadlineNanos) {
         return Futures.either(
                 Futures.guarded(
-                        () -> ports.commands().submit(poolId, ports.ids().next(), command::apply, deadlineNanos)),
-                done -> CompletableFuture.completedFuture(Optional.of(done.decided())),
+                        () -> access.commands().submit(poolId, access.ids().next(), command::apply, deadlineNanos)),
+                result -> CompletableFuture.completedFuture(Optional.of(result.rawOutcome())),
                 problem -> problem.reason() == Reason.NO_SUCH_POOL || problem.reason() == Reason.POOL_SEALED
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(problem.exception()));
@@ -163,13 +163,13 @@ public final class LineLeaseService {
     /** Stores a value under a key in a Raft group's log. Within the deduplication window, returns the first value stored. */
     public CompletableFuture<Long> remember(int segment, long key, long value, long deadlineNanos) {
         Command command = new DedupCommand.Once(new DedupCommand.Pin(List.of(value)), 0);
-        return Futures.guarded(() -> ports.router().submit(segment, key, command, deadlineNanos))
-                .thenApply(decided ->
-                        ((Outcome.Pinned) Outcomes.accepted(decided)).targets().get(0));
+        return Futures.guarded(() -> access.router().submit(segment, key, command, deadlineNanos))
+                .thenApply(result ->
+                        ((Outcome.Pinned) Outcomes.accepted(result)).targets().get(0));
     }
 
     /** Counts the conflict and logs both sessions. */
-    public void alert(String poolId, AddressConflict conflict) {
+    public void reportConflict(String poolId, AddressConflict conflict) {
         meters.counter(MetricNames.ADDRESS_CONFLICTS, "pool", poolId).inc();
         LOG.atWarn()
                 .addKeyValue("pool", poolId)

@@ -40,9 +40,9 @@ public record PoolGroupAccess(
         CommandIds ids,
         PoolGroupReader reader) {
     /** Limits how often a call restarts because a concurrent request changed the binding or the pool group. */
-    static final int ROUNDS_MAX = 12;
+    static final int ATTEMPTS_MAX = 12;
 
-    private static final Set<Reason> GONE =
+    private static final Set<Reason> ALLOCATION_GONE =
             EnumSet.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED, Reason.POOL_SEALED, Reason.NO_SUCH_POOL);
 
     /**
@@ -50,8 +50,8 @@ public record PoolGroupAccess(
      *
      * @param pools in the pool group's order
      */
-    public record Found(GroupEntry entry, List<PoolEntry> pools) {
-        public Found {
+    public record ResolvedGroup(GroupEntry entry, List<PoolEntry> pools) {
+        public ResolvedGroup {
             pools = List.copyOf(pools);
         }
 
@@ -74,20 +74,20 @@ public record PoolGroupAccess(
          * Returns the pools to try, in order. For a requested address, that is only the pool that contains it.
          *
          * @param ip empty for any address
-         * @param length a prefix length hint; 0 for none
+         * @param prefixLength a prefix length hint; 0 for none
          */
-        List<PoolEntry> candidates(String ip, int length) {
+        List<PoolEntry> candidates(String ip, int prefixLength) {
             if (ip.isEmpty()) {
-                return PrefixLengthOrder.first(pools, length);
+                return PrefixLengthOrder.sort(pools, prefixLength);
             }
             Prefix address = RequestValidator.address(ip);
-            List<PoolEntry> having =
+            List<PoolEntry> containing =
                     pools.stream().filter(pool -> pool.spec().contains(address)).toList();
-            if (having.isEmpty()) {
+            if (containing.isEmpty()) {
                 throw Problem.field("ip", "%s is not in any pool of pool group %s.", ip, entry.id())
                         .exception();
             }
-            return having;
+            return containing;
         }
 
         GroupView view() {
@@ -98,7 +98,7 @@ public record PoolGroupAccess(
         }
     }
 
-    public CompletableFuture<Found> resolve(GroupEntry group, long deadlineNanos) {
+    public CompletableFuture<ResolvedGroup> resolve(GroupEntry group, long deadlineNanos) {
         CompletableFuture<List<PoolEntry>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (String id : group.pools()) {
             all = all.thenCombine(poolResolver.resolvePool("pool_id", id, deadlineNanos), (list, pool) -> {
@@ -106,63 +106,69 @@ public record PoolGroupAccess(
                 return list;
             });
         }
-        return all.thenApply(list -> new Found(group, list));
+        return all.thenApply(list -> new ResolvedGroup(group, list));
     }
 
     /** Resolves the pool group again, from the leader of the meta group. */
-    CompletableFuture<Found> again(GroupEntry group, long deadlineNanos) {
-        return poolResolver.fetchGroup(group.id(), deadlineNanos).thenCompose(now -> {
-            if (now.isEmpty()) {
+    CompletableFuture<ResolvedGroup> refresh(GroupEntry group, long deadlineNanos) {
+        return poolResolver.fetchGroup(group.id(), deadlineNanos).thenCompose(current -> {
+            if (current.isEmpty()) {
                 throw new Problem(
                                 Reason.NO_SUCH_POOL, "Pool group " + group.id() + " has been deleted.", "pool_id", null)
                         .exception();
             }
-            return resolve(now.get(), deadlineNanos);
+            return resolve(current.get(), deadlineNanos);
         });
     }
 
     /**
      * The home segment's response about a binding.
      *
-     * @param seat the bound allocation, if there is one
+     * @param binding the bound allocation, if there is one
      * @param isReplay true if the home segment repeats its response to an earlier attempt
      */
-    public record Told(Optional<Allocation> seat, Token token, boolean isReplay) {}
+    public record BindingResult(Optional<Allocation> binding, Token token, boolean isReplay) {}
 
     /**
      * Submits a command to the home segment. Fails with POOL_CHANGED if that knows a later revision of the pool group.
      */
-    CompletableFuture<Told> home(Found group, long commandId, Command command, long deadlineNanos) {
+    CompletableFuture<BindingResult> submitToHome(
+            ResolvedGroup group, long commandId, Command command, long deadlineNanos) {
         return router.submit(group.entry.home(), commandId, command, deadlineNanos)
-                .thenApply(decided -> {
-                    List<Allocation> seats = ((Outcome.Accepted) Outcomes.accepted(decided)).allocations();
-                    return new Told(seats.stream().findFirst(), decided.token(), Outcomes.isReplay(decided));
+                .thenApply(result -> {
+                    List<Allocation> bindings = ((Outcome.Accepted) Outcomes.accepted(result)).allocations();
+                    return new BindingResult(bindings.stream().findFirst(), result.token(), Outcomes.isReplay(result));
                 });
     }
 
     /** Reads the binding from the home segment. */
-    CompletableFuture<Told> seat(Found group, Identity owner, long deadlineNanos) {
-        return home(group, ids.next(), new ClaimSeat(group.view(), owner, null, null, false), deadlineNanos);
+    CompletableFuture<BindingResult> readBinding(ResolvedGroup group, Identity holder, long deadlineNanos) {
+        return submitToHome(group, ids.next(), new ClaimSeat(group.view(), holder, null, null, false), deadlineNanos);
     }
 
     /** Reads the binding from the home segment, which gives the same response to every retry of the command id. */
-    CompletableFuture<Told> seatOnce(
-            Found group, Identity owner, long commandId, Idempotency idempotency, long deadlineNanos) {
-        Command question = idempotency.once(router, new ClaimSeat(group.view(), owner, null, null, true));
-        return home(group, commandId, question, deadlineNanos);
+    CompletableFuture<BindingResult> readBindingOnce(
+            ResolvedGroup group, Identity holder, long commandId, Idempotency idempotency, long deadlineNanos) {
+        Command read = idempotency.once(router, new ClaimSeat(group.view(), holder, null, null, true));
+        return submitToHome(group, commandId, read, deadlineNanos);
     }
 
     /**
      * Replaces the holder's claim if it is still {@code expected}, and returns the resulting binding. Null stands for
      * no claim.
      */
-    public CompletableFuture<Told> claim(
-            Found group, Identity owner, @Nullable Holding expected, @Nullable Allocation next, long deadlineNanos) {
-        return home(group, ids.next(), new ClaimSeat(group.view(), owner, expected, next, false), deadlineNanos);
+    public CompletableFuture<BindingResult> claim(
+            ResolvedGroup group,
+            Identity holder,
+            @Nullable Holding expected,
+            @Nullable Allocation next,
+            long deadlineNanos) {
+        return submitToHome(
+                group, ids.next(), new ClaimSeat(group.view(), holder, expected, next, false), deadlineNanos);
     }
 
     /** Returns true if the error means that the allocation has ended or its pool was deleted. */
     static boolean isGone(Problem problem) {
-        return GONE.contains(problem.reason());
+        return ALLOCATION_GONE.contains(problem.reason());
     }
 }

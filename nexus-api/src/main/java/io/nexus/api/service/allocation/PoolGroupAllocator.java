@@ -7,7 +7,7 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
 import io.nexus.api.service.allocation.AllocationService.Granted;
-import io.nexus.api.service.allocation.PoolGroupAccess.Found;
+import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PoolGroupAllocator {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
-    private static final Set<Reason> NEXT =
+    private static final Set<Reason> TRY_NEXT_POOL =
             EnumSet.of(Reason.POOL_EXHAUSTED, Reason.POOL_DRAINING, Reason.POOL_SEALED, Reason.NO_SUCH_POOL);
 
     /** These two values record what the first attempt did with the claim that the home segment named. */
@@ -57,57 +57,57 @@ final class PoolGroupAllocator {
 
     private static final long SKIPPED = 1;
 
-    private final PoolGroupAccess ports;
+    private final PoolGroupAccess access;
     private final AllocationSpec spec;
     private final long deadlineNanos;
-    private Found group;
+    private ResolvedGroup group;
     private List<PoolEntry> pools;
     /** The index of the first pool to try. The search wraps around. */
-    private int first;
+    private int firstPool;
 
-    private int rounds;
+    private int attempts;
     private boolean homeAsked;
-    private boolean triedRights;
+    private boolean triedHolds;
     /** True if this call created an allocation, even if that did not become the binding. */
-    private boolean isNew;
+    private boolean created;
 
     private boolean onlyDraining = true;
 
-    private final boolean pins;
+    private final boolean isPinning;
     private long commandId;
     /** The allocation in another segment that the home segment has named under the current command id. */
     private SeatCommand.@Nullable Holding pinned;
 
     private PoolGroupAllocator(
-            PoolGroupAccess ports, Found group, AllocationSpec spec, long commandId, long deadlineNanos) {
-        this.ports = ports;
+            PoolGroupAccess access, ResolvedGroup group, AllocationSpec spec, long commandId, long deadlineNanos) {
+        this.access = access;
         this.group = group;
         this.pools = List.of();
         this.spec = spec;
         this.deadlineNanos = deadlineNanos;
-        this.pins = spec.idempotency().hasReceipts(ports.router());
+        this.isPinning = spec.idempotency().hasReceipts(access.router());
         this.commandId = commandId;
     }
 
     static CompletableFuture<Granted> allocate(
-            PoolGroupAccess ports, GroupEntry group, AllocationSpec spec, long commandId, long deadlineNanos) {
-        return ports.resolve(group, deadlineNanos).thenCompose(found -> {
-            PoolGroupAllocator walk = new PoolGroupAllocator(ports, found, spec, commandId, deadlineNanos);
-            walk.choosePools();
-            return walk.look();
+            PoolGroupAccess access, GroupEntry group, AllocationSpec spec, long commandId, long deadlineNanos) {
+        return access.resolve(group, deadlineNanos).thenCompose(found -> {
+            PoolGroupAllocator allocator = new PoolGroupAllocator(access, found, spec, commandId, deadlineNanos);
+            allocator.choosePools();
+            return allocator.start();
         });
     }
 
     private void choosePools() {
         pools = group.candidates(spec.ip(), spec.prefixLength());
-        first = 0;
+        firstPool = 0;
     }
 
     /* Existing allocations */
 
-    private CompletableFuture<Granted> look() {
-        rounds++;
-        if (rounds > PoolGroupAccess.ROUNDS_MAX) {
+    private CompletableFuture<Granted> start() {
+        attempts++;
+        if (attempts > PoolGroupAccess.ATTEMPTS_MAX) {
             return CompletableFuture.failedFuture(Problem.retry(
                             Reason.OVERLOADED,
                             RETRY_AFTER,
@@ -116,30 +116,32 @@ final class PoolGroupAllocator {
                             group.entry().id())
                     .exception());
         }
-        return ports.reader().known(group.entry(), spec.holder()).thenCompose(this::begin);
+        return access.reader().known(group.entry(), spec.holder()).thenCompose(this::checkHints);
     }
 
     /** A pinning request first asks the home segment if the local hints point to another segment. */
-    private CompletableFuture<Granted> begin(PoolGroupReader.Known known) {
-        boolean isElsewhere = known.claimed() != null
-                || known.held().stream().anyMatch(held -> !isInHome(held))
-                || known.rights().stream().anyMatch(pool -> !group.isHome(pool));
-        if (!pins || !isElsewhere) {
-            return follow(known);
+    private CompletableFuture<Granted> checkHints(PoolGroupReader.Known hints) {
+        boolean isElsewhere = hints.claimed() != null
+                || hints.held().stream().anyMatch(held -> !isInHome(held))
+                || hints.rights().stream().anyMatch(pool -> !group.isHome(pool));
+        if (!isPinning || !isElsewhere) {
+            return followHints(hints);
         }
         return Futures.either(
-                askSeat(pools.get(0), TargetPins.deadline(spec.idempotency(), deadlineNanos)), this::told, problem -> {
+                readBinding(pools.get(0), TargetPins.deadline(spec.idempotency(), deadlineNanos)),
+                this::onBinding,
+                problem -> {
                     if (problem.reason() == Reason.NO_SUCH_ALLOCATION) {
-                        return follow(new PoolGroupReader.Known(null, known.held(), known.rights()));
+                        return followHints(new PoolGroupReader.Known(null, hints.held(), hints.rights()));
                     }
-                    Allocation claimed = known.claimed();
+                    Allocation claimed = hints.claimed();
                     if (claimed == null
                             || group.pool(claimed.instance()) == null
                             || !TargetPins.maySkip(spec.idempotency(), problem)) {
-                        return changed(problem);
+                        return restartIfGroupChanged(problem);
                     }
                     pinned = SeatCommand.Holding.of(claimed); // a known claim can be confirmed without the home segment
-                    return keep(claimed);
+                    return confirmClaim(claimed);
                 });
     }
 
@@ -151,51 +153,51 @@ final class PoolGroupAllocator {
     /**
      * Tries the local hints in order: a claim, an allocation in the home segment, one elsewhere, an address on hold.
      */
-    private CompletableFuture<Granted> follow(PoolGroupReader.Known known) {
-        Allocation claimed = known.claimed();
+    private CompletableFuture<Granted> followHints(PoolGroupReader.Known hints) {
+        Allocation claimed = hints.claimed();
         if (claimed != null && group.pool(claimed.instance()) != null) {
-            return keep(claimed);
+            return confirmClaim(claimed);
         }
-        for (Allocation held : known.held()) {
+        for (Allocation held : hints.held()) {
             PoolEntry pool = group.pool(held.instance());
             if (pool != null && group.isHome(pool)) {
-                return from(pool);
+                return tryPoolsFrom(pool);
             }
         }
-        for (Allocation held : known.held()) {
+        for (Allocation held : hints.held()) {
             if (group.pool(held.instance()) != null) {
                 return claim(claimed == null ? null : SeatCommand.Holding.of(claimed), held);
             }
         }
-        if (!triedRights && spec.acceptsAnyAddress()) {
-            triedRights = true;
-            for (PoolEntry pool : known.rights()) {
+        if (!triedHolds && spec.acceptsAnyAddress()) {
+            triedHolds = true;
+            for (PoolEntry pool : hints.rights()) {
                 if (group.pool(pool.instance()) != null && !group.isHome(pool)) {
-                    return comeBack(pool);
+                    return reclaimHeldAddress(pool);
                 }
             }
         }
-        return next(0);
+        return tryPool(0);
     }
 
-    private Allocation given(PoolCommands.Done done) {
-        isNew |= done.outcome().changed();
-        return done.outcome().allocations().get(0);
+    private Allocation recordCreated(PoolCommands.Result result) {
+        created |= result.accepted().changed();
+        return result.accepted().allocations().get(0);
     }
 
     /** Asks a pool for the address that it holds for the subscriber. The local replica may be wrong about the hold. */
-    private CompletableFuture<Granted> comeBack(PoolEntry pool) {
+    private CompletableFuture<Granted> reclaimHeldAddress(PoolEntry pool) {
         return Futures.either(
-                ports.commands()
+                access.commands()
                         .submit(
                                 pool.spec().id(),
-                                pins ? ports.ids().next() : commandId,
+                                isPinning ? access.ids().next() : commandId,
                                 spec.idempotency(),
                                 found -> spec.confirmClaim(
-                                        found, 0, true, ports.ids().next()),
+                                        found, 0, true, access.ids().next()),
                                 deadlineNanos),
-                done -> claim(null, given(done)),
-                problem -> PoolGroupAccess.isGone(problem) ? next(0) : failed(problem));
+                result -> claim(null, recordCreated(result)),
+                problem -> PoolGroupAccess.isGone(problem) ? tryPool(0) : failed(problem));
     }
 
     /* Bindings outside the home segment */
@@ -204,29 +206,29 @@ final class PoolGroupAllocator {
      * Confirms the claimed allocation. If that has ended, the pool offers the address that it holds for the subscriber,
      * if any.
      */
-    private CompletableFuture<Granted> keep(Allocation seat) {
-        PoolEntry pool = group.pool(seat.instance());
-        if (pins && !SeatCommand.Holding.of(seat).equals(pinned)) {
-            return askHome(pools.get(0), () -> next(0));
+    private CompletableFuture<Granted> confirmClaim(Allocation binding) {
+        PoolEntry pool = group.pool(binding.instance());
+        if (isPinning && !SeatCommand.Holding.of(binding).equals(pinned)) {
+            return checkHome(pools.get(0), () -> tryPool(0));
         }
         if (pool == null) {
-            return drop(seat);
+            return removeClaim(binding);
         }
         return Futures.either(
-                ports.commands()
+                access.commands()
                         .submit(
                                 pool.spec().id(),
                                 commandId,
-                                found -> wrap(
+                                found -> deduplicated(
                                         spec.confirmClaim(
                                                 found,
-                                                seat.causalLength(),
+                                                binding.causalLength(),
                                                 spec.acceptsAnyAddress(),
-                                                ports.ids().next()),
-                                        TargetPins.key(seat)),
+                                                access.ids().next()),
+                                        TargetPins.key(binding)),
                                 deadlineNanos),
-                done -> kept(seat, done),
-                problem -> PoolGroupAccess.isGone(problem) ? drop(seat) : failed(problem));
+                result -> onClaimConfirmed(binding, result),
+                problem -> PoolGroupAccess.isGone(problem) ? removeClaim(binding) : failed(problem));
     }
 
     /**
@@ -234,201 +236,205 @@ final class PoolGroupAllocator {
      *
      * @param subject keeps the receipt for one allocation from answering a command about another
      */
-    private Command wrap(Command command, Object... subject) {
-        return pins
-                ? spec.idempotency().once(ports.router(), command, subject)
-                : spec.idempotency().withAge(ports.router(), command);
+    private Command deduplicated(Command command, Object... subject) {
+        return isPinning
+                ? spec.idempotency().once(access.router(), command, subject)
+                : spec.idempotency().withAge(access.router(), command);
     }
 
     /** Moves on to the next command id, because the pinned allocation has ended and the step had no effect. */
     private void unpin() {
-        if (pins) {
+        if (isPinning) {
             commandId = CommandIds.after(commandId);
             pinned = null;
             homeAsked = false;
         }
     }
 
-    private CompletableFuture<Granted> kept(Allocation seat, PoolCommands.Done done) {
-        Allocation now = done.outcome().allocations().get(0);
-        if (!SeatCommand.Holding.of(now).equals(SeatCommand.Holding.of(seat))) {
+    private CompletableFuture<Granted> onClaimConfirmed(Allocation binding, PoolCommands.Result result) {
+        Allocation current = result.accepted().allocations().get(0);
+        if (!SeatCommand.Holding.of(current).equals(SeatCommand.Holding.of(binding))) {
             unpin();
-            Allocation offered = given(done);
-            return done.isReplay()
-                    ? askHome(pools.get(0), () -> next(0))
-                    : claim(SeatCommand.Holding.of(seat), offered);
+            Allocation offered = recordCreated(result);
+            return result.isReplay()
+                    ? checkHome(pools.get(0), () -> tryPool(0))
+                    : claim(SeatCommand.Holding.of(binding), offered);
         }
         Prefix requested = spec.acceptsAnyAddress() ? null : RequestValidator.address(spec.ip());
-        if (requested != null && !now.prefix().contains(requested)) {
+        if (requested != null && !current.prefix().contains(requested)) {
             return CompletableFuture.failedFuture(Problem.of(
                             Reason.ADDRESS_TAKEN,
                             "Subscriber %s already holds %s in pool %s. Release that address before you request another.",
                             spec.holder().subscriber(),
-                            now.prefix(),
-                            now.poolId())
+                            current.prefix(),
+                            current.poolId())
                     .exception());
         }
         return CompletableFuture.completedFuture(
-                new Granted(new AllocationView(now, done.pool()), isNew, done.token()));
+                new Granted(new AllocationView(current, result.pool()), created, result.token()));
     }
 
     /** Removes a claim whose allocation has ended, or whose pool has left the pool group. */
-    private CompletableFuture<Granted> drop(Allocation seat) {
+    private CompletableFuture<Granted> removeClaim(Allocation binding) {
         unpin();
         return Futures.either(
-                ports.claim(group, spec.holder(), SeatCommand.Holding.of(seat), null, deadlineNanos),
-                told -> told.seat().isPresent() ? sits(told.seat().get()) : next(0),
-                this::changed);
+                access.claim(group, spec.holder(), SeatCommand.Holding.of(binding), null, deadlineNanos),
+                response -> response.binding().isPresent()
+                        ? useBinding(response.binding().get())
+                        : tryPool(0),
+                this::restartIfGroupChanged);
     }
 
     /** Claims an allocation in the home segment, and then confirms whichever allocation is the binding. */
-    private CompletableFuture<Granted> claim(SeatCommand.@Nullable Holding expected, Allocation given) {
+    private CompletableFuture<Granted> claim(SeatCommand.@Nullable Holding expected, Allocation offered) {
         return Futures.either(
-                ports.claim(group, spec.holder(), expected, given, deadlineNanos),
-                told -> {
-                    if (told.seat().isEmpty()) {
-                        return look(); // the expected claim was removed concurrently
+                access.claim(group, spec.holder(), expected, offered, deadlineNanos),
+                response -> {
+                    if (response.binding().isEmpty()) {
+                        return start(); // the expected claim was removed concurrently
                     }
-                    Allocation seat = told.seat().get();
-                    return SeatCommand.Holding.of(seat).equals(SeatCommand.Holding.of(given))
-                            ? keep(seat)
-                            : leave(given).thenCompose(left -> sits(seat));
+                    Allocation binding = response.binding().get();
+                    return SeatCommand.Holding.of(binding).equals(SeatCommand.Holding.of(offered))
+                            ? confirmClaim(binding)
+                            : withdrawOffer(offered).thenCompose(withdrawn -> useBinding(binding));
                 },
-                this::changed);
+                this::restartIfGroupChanged);
     }
 
     /** Withdraws an offer whose claim lost. If that fails, the offer expires by itself. */
-    private CompletableFuture<Boolean> leave(Allocation offered) {
+    private CompletableFuture<Boolean> withdrawOffer(Allocation offered) {
         PoolEntry pool = group.pool(offered.instance());
         return pool == null
                 ? CompletableFuture.completedFuture(false)
-                : ports.router()
+                : access.router()
                         .submit(
                                 pool.segment(),
-                                ports.ids().next(),
+                                access.ids().next(),
                                 new LeaveSeat(pool.instance(), spec.holder(), offered.causalLength()),
                                 deadlineNanos)
-                        .handle((decided, thrown) -> thrown == null);
+                        .handle((result, thrown) -> thrown == null);
     }
 
     /** Continues with the binding that the home segment returned. */
-    private CompletableFuture<Granted> sits(Allocation seat) {
-        rounds++;
-        if (rounds > PoolGroupAccess.ROUNDS_MAX) {
-            return look();
+    private CompletableFuture<Granted> useBinding(Allocation binding) {
+        attempts++;
+        if (attempts > PoolGroupAccess.ATTEMPTS_MAX) {
+            return start();
         }
-        PoolEntry pool = group.pool(seat.instance());
-        return pool != null && group.isHome(pool) ? from(pool) : keep(seat);
+        PoolEntry pool = group.pool(binding.instance());
+        return pool != null && group.isHome(pool) ? tryPoolsFrom(pool) : confirmClaim(binding);
     }
 
     /* New allocations */
 
-    private CompletableFuture<Granted> from(PoolEntry pool) {
-        first = Math.max(0, pools.indexOf(pool));
-        return next(0);
+    private CompletableFuture<Granted> tryPoolsFrom(PoolEntry pool) {
+        firstPool = Math.max(0, pools.indexOf(pool));
+        return tryPool(0);
     }
 
-    private CompletableFuture<Granted> next(int index) {
+    private CompletableFuture<Granted> tryPool(int index) {
         if (index == pools.size()) {
             return CompletableFuture.failedFuture(exhausted());
         }
-        PoolEntry pool = pools.get((first + index) % pools.size());
+        PoolEntry pool = pools.get((firstPool + index) % pools.size());
         if (group.isHome(pool)) {
             homeAsked = true;
             return Futures.either(
-                    ports.commands()
+                    access.commands()
                             .submit(
                                     pool.spec().id(),
                                     commandId,
-                                    found -> wrap(spec.allocateInHome(group.view(), found)),
+                                    found -> deduplicated(spec.allocateInHome(group.view(), found)),
                                     deadlineNanos),
-                    this::taken,
-                    problem -> refused(problem, index));
+                    this::onHomeAllocation,
+                    problem -> onPoolRejected(problem, index));
         }
-        return homeAsked ? offer(pool, index) : askHome(pool, () -> offer(pool, index));
+        return homeAsked ? offer(pool, index) : checkHome(pool, () -> offer(pool, index));
     }
 
-    private CompletableFuture<Granted> taken(PoolCommands.Done done) {
-        Allocation seat = done.outcome().allocations().get(0);
-        PoolEntry pool = group.pool(seat.instance());
+    private CompletableFuture<Granted> onHomeAllocation(PoolCommands.Result result) {
+        Allocation binding = result.accepted().allocations().get(0);
+        PoolEntry pool = group.pool(binding.instance());
         return pool != null && group.isHome(pool)
                 ? CompletableFuture.completedFuture(new Granted(
-                        new AllocationView(seat, pool), done.outcome().changed(), done.token()))
-                : told(new PoolGroupAccess.Told(Optional.of(seat), done.token(), done.isReplay()));
+                        new AllocationView(binding, pool), result.accepted().changed(), result.token()))
+                : onBinding(new PoolGroupAccess.BindingResult(Optional.of(binding), result.token(), result.isReplay()));
     }
 
     /** Reads the binding from the home segment. This must precede any offer in another segment. */
-    private CompletableFuture<Granted> askHome(PoolEntry pool, Supplier<CompletableFuture<Granted>> withoutSeat) {
+    private CompletableFuture<Granted> checkHome(PoolEntry pool, Supplier<CompletableFuture<Granted>> ifUnbound) {
         return Futures.either(
-                askSeat(pool, deadlineNanos),
-                this::told,
-                problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION ? withoutSeat.get() : changed(problem));
+                readBinding(pool, deadlineNanos),
+                this::onBinding,
+                problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION
+                        ? ifUnbound.get()
+                        : restartIfGroupChanged(problem));
     }
 
     /** Fails with NO_SUCH_ALLOCATION if the home segment has no binding for the holder. */
-    private CompletableFuture<PoolGroupAccess.Told> askSeat(PoolEntry pool, long untilNanos) {
+    private CompletableFuture<PoolGroupAccess.BindingResult> readBinding(PoolEntry pool, long untilNanos) {
         homeAsked = true;
-        return ports.home(group, commandId, wrap(spec.findBinding(group.view(), pool)), untilNanos);
+        return access.submitToHome(group, commandId, deduplicated(spec.findBinding(group.view(), pool)), untilNanos);
     }
 
     /** Continues with the home segment's response to a {@code TakeSeat}. */
-    private CompletableFuture<Granted> told(PoolGroupAccess.Told told) {
-        Allocation seat = told.seat().orElseThrow();
-        boolean isMember = group.pool(seat.instance()) != null;
-        if (!pins || isInHome(seat) || (isMember && !told.isReplay())) {
-            return accept(seat);
+    private CompletableFuture<Granted> onBinding(PoolGroupAccess.BindingResult response) {
+        Allocation binding = response.binding().orElseThrow();
+        boolean isMember = group.pool(binding.instance()) != null;
+        if (!isPinning || isInHome(binding) || (isMember && !response.isReplay())) {
+            return accept(binding);
         }
         // A claim in a pool outside the pool group is skipped without asking that pool, so the home segment records the
         // skip. Otherwise a retry would use the claim once the pool is back in the pool group.
-        List<Long> decision = List.of(told.isReplay() ? USED : SKIPPED);
-        return new TargetPins(ports.router())
+        List<Long> decision = List.of(response.isReplay() ? USED : SKIPPED);
+        return new TargetPins(access.router())
                 .pin(group.entry().home(), CommandIds.after(~commandId), spec.idempotency(), decision, deadlineNanos)
-                .thenCompose(
-                        recorded -> recorded.get(0) == SKIPPED ? skip(seat, told.isReplay()) : reuse(seat, isMember));
+                .thenCompose(recorded ->
+                        recorded.get(0) == SKIPPED ? skip(binding, response.isReplay()) : reuse(binding, isMember));
     }
 
-    private CompletableFuture<Granted> accept(Allocation seat) {
-        pinned = SeatCommand.Holding.of(seat);
-        return sits(seat);
+    private CompletableFuture<Granted> accept(Allocation binding) {
+        pinned = SeatCommand.Holding.of(binding);
+        return useBinding(binding);
     }
 
-    private CompletableFuture<Granted> skip(Allocation seat, boolean isReplay) {
+    private CompletableFuture<Granted> skip(Allocation binding, boolean isReplay) {
         if (!isReplay) {
-            return drop(seat);
+            return removeClaim(binding);
         }
         unpin(); // the claim may be in use again by now
-        return askHome(pools.get(0), () -> next(0));
+        return checkHome(pools.get(0), () -> tryPool(0));
     }
 
-    private CompletableFuture<Granted> reuse(Allocation seat, boolean isMember) {
+    private CompletableFuture<Granted> reuse(Allocation binding, boolean isMember) {
         return isMember
-                ? accept(seat)
+                ? accept(binding)
                 : failed(Problem.of(
                         Reason.REQUEST_ID_REUSED,
                         "This request_id was already used for an allocation in pool %s, which has since left pool"
                                 + " group %s. Use a new request_id.",
-                        seat.poolId(),
+                        binding.poolId(),
                         group.entry().id()));
     }
 
     private CompletableFuture<Granted> offer(PoolEntry pool, int index) {
         return Futures.either(
-                ports.commands()
+                access.commands()
                         .submit(
                                 pool.spec().id(),
-                                ports.ids().next(), // a fresh id is safe: no caller sees an unclaimed offer
+                                access.ids().next(), // a fresh id is safe: no caller sees an unclaimed offer
                                 spec::provisionalOffer,
                                 deadlineNanos),
-                done -> claim(null, given(done)),
-                problem -> refused(problem, index));
+                result -> claim(null, recordCreated(result)),
+                problem -> onPoolRejected(problem, index));
     }
 
-    private CompletableFuture<Granted> refused(Problem problem, int index) {
-        if (!NEXT.contains(problem.reason())) {
-            return changed(problem);
+    private CompletableFuture<Granted> onPoolRejected(Problem problem, int index) {
+        if (!TRY_NEXT_POOL.contains(problem.reason())) {
+            return restartIfGroupChanged(problem);
         }
         onlyDraining &= problem.reason() == Reason.POOL_DRAINING;
-        return next(index + 1);
+        return tryPool(index + 1);
     }
 
     private RuntimeException exhausted() {
@@ -449,15 +455,15 @@ final class PoolGroupAllocator {
     /**
      * Restarts with the current pool list if the home segment knows a later revision. Any other error fails the call.
      */
-    private CompletableFuture<Granted> changed(Problem problem) {
+    private CompletableFuture<Granted> restartIfGroupChanged(Problem problem) {
         if (problem.reason() != Reason.POOL_CHANGED) {
             return failed(problem);
         }
-        return ports.again(group.entry(), deadlineNanos).thenCompose(found -> {
+        return access.refresh(group.entry(), deadlineNanos).thenCompose(found -> {
             group = found;
             choosePools();
             homeAsked = false;
-            return look();
+            return start();
         });
     }
 

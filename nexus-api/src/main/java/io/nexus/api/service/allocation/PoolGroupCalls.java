@@ -6,7 +6,7 @@ import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.TargetPins;
-import io.nexus.api.service.allocation.PoolGroupAccess.Found;
+import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
@@ -28,77 +28,78 @@ import org.jspecify.annotations.Nullable;
 final class PoolGroupCalls {
     private static final byte[] NO_MAC = {};
 
-    private final PoolGroupAccess ports;
+    private final PoolGroupAccess access;
 
-    PoolGroupCalls(PoolGroupAccess ports) {
-        this.ports = ports;
+    PoolGroupCalls(PoolGroupAccess access) {
+        this.access = access;
     }
 
     /** Builds the command for the bound allocation. */
-    private interface Deed {
+    private interface CommandFactory {
         /**
          * Builds the command.
          *
          * @param isHome true if the pool is in the pool group's home segment
          */
-        Command of(PoolEntry pool, Allocation seat, boolean isHome);
+        Command of(PoolEntry pool, Allocation binding, boolean isHome);
     }
 
     /** Confirms or renews the bound allocation. Outside the home segment, only {@link KeepSeat} may confirm it. */
-    CompletableFuture<PoolCommands.Done> renew(
-            GroupEntry group, Identity owner, RenewalSpec spec, long commandId, long deadlineNanos) {
-        Deed deed = (pool, seat, isHome) -> {
-            requireBoundAddress(spec.ip(), pool, seat);
+    CompletableFuture<PoolCommands.Result> renew(
+            GroupEntry group, Identity holder, RenewalSpec spec, long commandId, long deadlineNanos) {
+        CommandFactory factory = (pool, binding, isHome) -> {
+            requireBoundAddress(spec.ip(), pool, binding);
             return isHome || !spec.isConfirm()
-                    ? spec.command(pool, owner, seat.causalLength())
+                    ? spec.command(pool, holder, binding.causalLength())
                     : new KeepSeat(
                             pool.instance(),
-                            seat.causalLength(),
+                            binding.causalLength(),
                             false,
                             0,
                             false,
-                            owner,
+                            holder,
                             NO_MAC,
                             spec.type(),
                             spec.ttlSeconds(),
                             spec.attachment());
         };
-        Ids ids = new Ids(spec.idempotency(), commandId, CommandIds.after(commandId), false);
-        return apply(group, owner, ids, deed, deadlineNanos);
+        CallIds ids = new CallIds(spec.idempotency(), commandId, CommandIds.after(commandId), false);
+        return apply(group, holder, ids, factory, deadlineNanos);
     }
 
     /** Releases or declines the bound allocation. A late retry must not end a later allocation, in any of the pools. */
-    CompletableFuture<PoolCommands.Done> release(
-            GroupEntry group, Identity owner, ReleaseSpec spec, long commandId, long deadlineNanos) {
-        Deed deed = (pool, seat, isHome) -> {
-            requireBoundAddress(spec.ip(), pool, seat);
-            return spec.command(pool, owner, seat.causalLength());
+    CompletableFuture<PoolCommands.Result> release(
+            GroupEntry group, Identity holder, ReleaseSpec spec, long commandId, long deadlineNanos) {
+        CommandFactory factory = (pool, binding, isHome) -> {
+            requireBoundAddress(spec.ip(), pool, binding);
+            return spec.command(pool, holder, binding.causalLength());
         };
         Idempotency idempotency = spec.idempotency();
-        long lookupId = ports.ids().of("seat to " + spec.kind(), spec.identity().subscriber(), idempotency.requestId());
-        return apply(group, owner, new Ids(idempotency, commandId, lookupId, true), deed, deadlineNanos);
+        long lookupId =
+                access.ids().of("seat to " + spec.kind(), spec.identity().subscriber(), idempotency.requestId());
+        return apply(group, holder, new CallIds(idempotency, commandId, lookupId, true), factory, deadlineNanos);
     }
 
     /**
      * The command ids of one call.
      *
-     * @param deed the id of the command that changes the allocation
-     * @param seat the id of the command that reads the binding; unused if the call has no request id
-     * @param isEnd true for a release or a decline, which the segment deduplicates by itself and which never proceeds
+     * @param commandId the id of the command that changes the allocation
+     * @param lookupId the id of the command that reads the binding; unused if the call has no request id
+     * @param isRelease true for a release or a decline, which the segment deduplicates by itself and which never proceeds
      *     without the home segment's response
      */
-    private record Ids(Idempotency idempotency, long deed, long seat, boolean isEnd) {}
+    private record CallIds(Idempotency idempotency, long commandId, long lookupId, boolean isRelease) {}
 
     /** Throws unless the address is empty or is that of the bound allocation. */
-    private static void requireBoundAddress(String ip, PoolEntry pool, Allocation seat) {
+    private static void requireBoundAddress(String ip, PoolEntry pool, Allocation binding) {
         if (ip.isEmpty()) {
             return;
         }
-        if (!seat.prefix().contains(RequestValidator.address(ip))) {
+        if (!binding.prefix().contains(RequestValidator.address(ip))) {
             throw Problem.of(
                             Reason.NO_SUCH_ALLOCATION,
                             "Subscriber %s does not hold address %s.",
-                            seat.owner().subscriber(),
+                            binding.owner().subscriber(),
                             ip)
                     .exception();
         }
@@ -110,89 +111,108 @@ final class PoolGroupCalls {
     /**
      * With a request id, the home segment chooses the allocation and remembers it, so a retry cannot reach a later one.
      */
-    private CompletableFuture<PoolCommands.Done> apply(
-            GroupEntry group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
-        return ports.resolve(group, deadlineNanos)
+    private CompletableFuture<PoolCommands.Result> apply(
+            GroupEntry group, Identity holder, CallIds ids, CommandFactory factory, long deadlineNanos) {
+        return access.resolve(group, deadlineNanos)
                 .thenCompose(found -> ids.idempotency().requestId() == null
-                        ? atSeat(found, owner, ids, deed, deadlineNanos)
-                        : atToldSeat(found, owner, ids, deed, deadlineNanos, 1));
+                        ? applyFromReplica(found, holder, ids, factory, deadlineNanos)
+                        : applyToPinnedBinding(found, holder, ids, factory, deadlineNanos, 1));
     }
 
-    private CompletableFuture<PoolCommands.Done> atSeat(
-            Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
-        return ports.reader()
-                .known(group.entry(), owner)
-                .thenCompose(known -> atKnown(group, owner, known, ids, deed, deadlineNanos));
+    private CompletableFuture<PoolCommands.Result> applyFromReplica(
+            ResolvedGroup group, Identity holder, CallIds ids, CommandFactory factory, long deadlineNanos) {
+        return access.reader()
+                .known(group.entry(), holder)
+                .thenCompose(hints -> applyToLocalBinding(group, holder, hints, ids, factory, deadlineNanos));
     }
 
     /** Tries the binding that the local replica shows, and asks the home segment if there is none or it has ended. */
-    private CompletableFuture<PoolCommands.Done> atKnown(
-            Found group, Identity owner, PoolGroupReader.Known known, Ids ids, Deed deed, long deadlineNanos) {
-        Allocation first = known.claimed();
-        for (Allocation held : known.held()) {
+    private CompletableFuture<PoolCommands.Result> applyToLocalBinding(
+            ResolvedGroup group,
+            Identity holder,
+            PoolGroupReader.Known hints,
+            CallIds ids,
+            CommandFactory factory,
+            long deadlineNanos) {
+        Allocation first = hints.claimed();
+        for (Allocation held : hints.held()) {
             PoolEntry pool = group.pool(held.instance());
             first = pool != null && group.isHome(pool) ? held : first;
         }
         Allocation tried = first;
         if (tried == null || group.pool(tried.instance()) == null) {
-            return atTold(group, owner, known, null, ids, deed, deadlineNanos, 1);
+            return applyToHomeBinding(group, holder, hints, null, ids, factory, deadlineNanos, 1);
         }
         return Futures.either(
-                perform(group, tried, ids, deed, deadlineNanos),
+                submit(group, tried, ids, factory, deadlineNanos),
                 CompletableFuture::completedFuture,
                 problem -> PoolGroupAccess.isGone(problem)
-                        ? atTold(group, owner, known, problem, ids, deed, deadlineNanos, 1)
+                        ? applyToHomeBinding(group, holder, hints, problem, ids, factory, deadlineNanos, 1)
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
     /**
      * Uses the home segment's binding. Without one, uses a locally known allocation that was made directly in a pool.
      */
-    private CompletableFuture<PoolCommands.Done> atTold(
-            Found group,
-            Identity owner,
-            PoolGroupReader.Known known,
-            @Nullable Problem before,
-            Ids ids,
-            Deed deed,
+    private CompletableFuture<PoolCommands.Result> applyToHomeBinding(
+            ResolvedGroup group,
+            Identity holder,
+            PoolGroupReader.Known hints,
+            @Nullable Problem earlierProblem,
+            CallIds ids,
+            CommandFactory factory,
             long deadlineNanos,
-            int round) {
+            int attempt) {
         return Futures.either(
-                ports.seat(group, owner, deadlineNanos),
-                told -> {
-                    Allocation seat = told.seat()
-                            .orElseGet(() -> known.held().stream().findFirst().orElse(null));
-                    return seat == null || group.pool(seat.instance()) == null
-                            ? CompletableFuture.failedFuture((before == null
-                                            ? nothing(owner, group.entry().id())
-                                            : before)
+                access.readBinding(group, holder, deadlineNanos),
+                response -> {
+                    Allocation binding = response.binding()
+                            .orElseGet(() -> hints.held().stream().findFirst().orElse(null));
+                    return binding == null || group.pool(binding.instance()) == null
+                            ? CompletableFuture.failedFuture((earlierProblem == null
+                                            ? noAllocation(holder, group.entry().id())
+                                            : earlierProblem)
                                     .exception())
-                            : perform(group, seat, ids, deed, deadlineNanos);
+                            : submit(group, binding, ids, factory, deadlineNanos);
                 },
-                problem -> problem.reason() == Reason.POOL_CHANGED && round < PoolGroupAccess.ROUNDS_MAX
-                        ? ports.again(group.entry(), deadlineNanos)
-                                .thenCompose(
-                                        now -> atTold(now, owner, known, before, ids, deed, deadlineNanos, round + 1))
+                problem -> problem.reason() == Reason.POOL_CHANGED && attempt < PoolGroupAccess.ATTEMPTS_MAX
+                        ? access.refresh(group.entry(), deadlineNanos)
+                                .thenCompose(current -> applyToHomeBinding(
+                                        current,
+                                        holder,
+                                        hints,
+                                        earlierProblem,
+                                        ids,
+                                        factory,
+                                        deadlineNanos,
+                                        attempt + 1))
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 
     /** Uses the home segment's binding, which that segment remembers for retries of the request. */
-    private CompletableFuture<PoolCommands.Done> atToldSeat(
-            Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos, int round) {
+    private CompletableFuture<PoolCommands.Result> applyToPinnedBinding(
+            ResolvedGroup group,
+            Identity holder,
+            CallIds ids,
+            CommandFactory factory,
+            long deadlineNanos,
+            int attempt) {
         Idempotency idempotency = ids.idempotency();
-        long questionDeadline = ids.isEnd() ? deadlineNanos : TargetPins.deadline(idempotency, deadlineNanos);
+        long lookupDeadline = ids.isRelease() ? deadlineNanos : TargetPins.deadline(idempotency, deadlineNanos);
         return Futures.either(
-                ports.seatOnce(group, owner, ids.seat(), idempotency, questionDeadline),
-                told -> usable(group, told, ids, deadlineNanos)
-                        .thenCompose(usable -> usable.map(seat -> perform(group, seat, ids, deed, deadlineNanos))
-                                .orElseGet(() -> atHeld(group, owner, ids, deed, deadlineNanos))),
+                access.readBindingOnce(group, holder, ids.lookupId(), idempotency, lookupDeadline),
+                response -> usableBinding(group, response, ids, deadlineNanos)
+                        .thenCompose(usable -> usable.map(
+                                        binding -> submit(group, binding, ids, factory, deadlineNanos))
+                                .orElseGet(() -> applyToDirectAllocation(group, holder, ids, factory, deadlineNanos))),
                 problem -> {
-                    if (problem.reason() == Reason.POOL_CHANGED && round < PoolGroupAccess.ROUNDS_MAX) {
-                        return ports.again(group.entry(), deadlineNanos)
-                                .thenCompose(now -> atToldSeat(now, owner, ids, deed, deadlineNanos, round + 1));
+                    if (problem.reason() == Reason.POOL_CHANGED && attempt < PoolGroupAccess.ATTEMPTS_MAX) {
+                        return access.refresh(group.entry(), deadlineNanos)
+                                .thenCompose(current -> applyToPinnedBinding(
+                                        current, holder, ids, factory, deadlineNanos, attempt + 1));
                     }
-                    return !ids.isEnd() && TargetPins.maySkip(idempotency, problem)
-                            ? atSeat(group, owner, ids, deed, deadlineNanos)
+                    return !ids.isRelease() && TargetPins.maySkip(idempotency, problem)
+                            ? applyFromReplica(group, holder, ids, factory, deadlineNanos)
                             : CompletableFuture.failedFuture(problem.exception());
                 });
     }
@@ -201,60 +221,61 @@ final class PoolGroupCalls {
      * Skips a binding in a pool outside the pool group. A replay decides as its first attempt did, whatever the members
      * are now.
      */
-    private CompletableFuture<Optional<Allocation>> usable(
-            Found group, PoolGroupAccess.Told told, Ids ids, long deadlineNanos) {
-        return told.isReplay() && told.seat().isPresent()
-                ? pinFirst(group, List.of(told.seat().get()), ids, deadlineNanos)
-                : CompletableFuture.completedFuture(told.seat().filter(seat -> group.pool(seat.instance()) != null));
+    private CompletableFuture<Optional<Allocation>> usableBinding(
+            ResolvedGroup group, PoolGroupAccess.BindingResult response, CallIds ids, long deadlineNanos) {
+        return response.isReplay() && response.binding().isPresent()
+                ? pinFirst(group, List.of(response.binding().get()), ids, deadlineNanos)
+                : CompletableFuture.completedFuture(
+                        response.binding().filter(binding -> group.pool(binding.instance()) != null));
     }
 
     /** Finds an allocation that was made directly in one of the pools. The home segment pins the choice. */
-    private CompletableFuture<PoolCommands.Done> atHeld(
-            Found group, Identity owner, Ids ids, Deed deed, long deadlineNanos) {
-        return ports.reader()
-                .known(group.entry(), owner)
-                .thenApply(known -> known.held().stream()
+    private CompletableFuture<PoolCommands.Result> applyToDirectAllocation(
+            ResolvedGroup group, Identity holder, CallIds ids, CommandFactory factory, long deadlineNanos) {
+        return access.reader()
+                .known(group.entry(), holder)
+                .thenApply(hints -> hints.held().stream()
                         .filter(held -> group.pool(held.instance()) != null)
                         .toList())
                 .thenCompose(held -> pinFirst(group, held, ids, deadlineNanos))
-                .thenCompose(pinned -> pinned.map(held -> perform(group, held, ids, deed, deadlineNanos))
+                .thenCompose(pinned -> pinned.map(held -> submit(group, held, ids, factory, deadlineNanos))
                         .orElseGet(() -> CompletableFuture.failedFuture(
-                                nothing(owner, group.entry().id()).exception())));
+                                noAllocation(holder, group.entry().id()).exception())));
     }
 
     private CompletableFuture<Optional<Allocation>> pinFirst(
-            Found group, List<Allocation> held, Ids ids, long deadlineNanos) {
+            ResolvedGroup group, List<Allocation> held, CallIds ids, long deadlineNanos) {
         List<Long> first = held.stream().limit(1).map(TargetPins::key).toList();
-        return new TargetPins(ports.router())
-                .pin(group.entry().home(), CommandIds.after(ids.seat()), ids.idempotency(), first, deadlineNanos)
+        return new TargetPins(access.router())
+                .pin(group.entry().home(), CommandIds.after(ids.lookupId()), ids.idempotency(), first, deadlineNanos)
                 .thenApply(pinned -> held.stream()
                         .filter(allocation -> pinned.contains(TargetPins.key(allocation)))
                         .findFirst());
     }
 
-    private CompletableFuture<PoolCommands.Done> perform(
-            Found group, Allocation seat, Ids ids, Deed deed, long deadlineNanos) {
-        PoolEntry pool = group.pool(seat.instance());
+    private CompletableFuture<PoolCommands.Result> submit(
+            ResolvedGroup group, Allocation binding, CallIds ids, CommandFactory factory, long deadlineNanos) {
+        PoolEntry pool = group.pool(binding.instance());
         if (pool == null) {
             return CompletableFuture.failedFuture(
-                    nothing(seat.owner(), group.entry().id()).exception());
+                    noAllocation(binding.owner(), group.entry().id()).exception());
         }
-        Command command = deed.of(pool, seat, group.isHome(pool));
+        Command command = factory.of(pool, binding, group.isHome(pool));
         Idempotency idempotency = ids.idempotency();
         // A call without a request id may try a second allocation, and the segment remembers its rejection of the
         // first.
-        long commandId = idempotency.requestId() == null ? ports.ids().next() : ids.deed();
-        return ids.isEnd()
-                ? ports.commands().submit(pool.spec().id(), commandId, idempotency, found -> command, deadlineNanos)
-                : ports.commands()
+        long commandId = idempotency.requestId() == null ? access.ids().next() : ids.commandId();
+        return ids.isRelease()
+                ? access.commands().submit(pool.spec().id(), commandId, idempotency, found -> command, deadlineNanos)
+                : access.commands()
                         .submitOnce(pool.spec().id(), commandId, idempotency, found -> command, deadlineNanos);
     }
 
-    private static Problem nothing(Identity owner, String where) {
+    private static Problem noAllocation(Identity holder, String groupId) {
         return Problem.of(
                 Reason.NO_SUCH_ALLOCATION,
                 "Subscriber %s holds no allocation in pool group %s.",
-                owner.subscriber(),
-                where);
+                holder.subscriber(),
+                groupId);
     }
 }

@@ -9,25 +9,25 @@ import java.util.List;
  * exact length comes first, then longer prefixes, then shorter ones, each nearest first. Stateless.
  */
 final class PrefixLengthOrder {
-    private static final int SHORTER = 1_000;
+    private static final int SHORTER_PREFIX_PENALTY = 1_000;
 
     private PrefixLengthOrder() {}
 
     /**
      * Sorts the pools.
      *
-     * @param wanted the hint; 0 keeps the order
+     * @param hint the hint; 0 keeps the order
      */
-    static List<PoolEntry> first(List<PoolEntry> pools, int wanted) {
-        return wanted == 0
+    static List<PoolEntry> sort(List<PoolEntry> pools, int hint) {
+        return hint == 0
                 ? pools
                 : pools.stream()
                         .sorted(Comparator.comparingInt(
-                                pool -> distance(pool.spec().unitLength(), wanted)))
+                                pool -> distance(pool.spec().unitLength(), hint)))
                         .toList(); // the sort is stable
     }
 
-    private static int distance(int length, int wanted) {
-        return length >= wanted ? length - wanted : SHORTER + wanted - length;
+    private static int distance(int length, int hint) {
+        return length >= hint ? length - hint : SHORTER_PREFIX_PENALTY + hint - length;
     }
 }

@@ -34,7 +34,7 @@ record ReleaseSpec(
                 isDecline,
                 request.getIp(),
                 RequestValidator.generation(request.getGeneration()),
-                RequestValidator.gateway(request.getGatewayId()),
+                RequestValidator.bngId(request.getGatewayId()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()));
     }
 

@@ -77,7 +77,7 @@ public final class LookupService {
         return guarded(() -> grouped.bySubscriber(
                         RequestValidator.subscriber(subscriber),
                         poolId == null ? null : RequestValidator.pool("pool_id", poolId),
-                        RequestValidator.demand(freshness),
+                        RequestValidator.consistency(freshness),
                         deadlineNanos))
                 .thenApply(answer -> found(answer, isFilling).requestedAs(subscriber));
     }
@@ -100,7 +100,7 @@ public final class LookupService {
         return guarded(() -> lookups.byAddress(
                         RequestValidator.space(space),
                         RequestValidator.address(ip),
-                        RequestValidator.demand(freshness),
+                        RequestValidator.consistency(freshness),
                         deadlineNanos))
                 .thenApply(answer -> {
                     if (answer.allocations().isEmpty()) {
@@ -135,9 +135,10 @@ public final class LookupService {
      * Who had the address at some moment of the time span, and for whom it was reserved. Fails with OWNER_UNREACHABLE where
      * nobody is known to have had it, and the owner may know somebody.
      */
-    public CompletableFuture<WhoHad> whoHad(Requests.Past past, Requests.Freshness freshness, long deadlineNanos) {
-        return guarded(() ->
-                        lookups.past(RequestValidator.past(past), RequestValidator.demand(freshness), deadlineNanos))
+    public CompletableFuture<WhoHad> whoHad(
+            Requests.HistoryRequest past, Requests.Freshness freshness, long deadlineNanos) {
+        return guarded(() -> lookups.past(
+                        RequestValidator.historyQuery(past), RequestValidator.consistency(freshness), deadlineNanos))
                 .thenApply(found -> new WhoHad(
                         found.tenures(),
                         found.reservations(),

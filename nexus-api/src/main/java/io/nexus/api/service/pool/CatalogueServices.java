@@ -5,6 +5,6 @@ import io.nexus.api.service.read.ReplicaFreshness;
 /**
  * The services for the catalogue entries other than pools.
  *
- * @param ages the staleness of the replica that both read from
+ * @param replicaFreshness the staleness of the replica that both read from
  */
-public record CatalogueServices(PoolGroupService groups, IspService isps, ReplicaFreshness ages) {}
+public record CatalogueServices(PoolGroupService groups, IspService isps, ReplicaFreshness replicaFreshness) {}

@@ -25,13 +25,13 @@ import java.util.function.Supplier;
  * applied the change, so it cannot be allocated in between. Thread-safe; never blocks.
  */
 final class DefaultGatewayCheck {
-    private static final ReadConsistency BY_ITS_OWNER = new ReadConsistency(null, 0, true);
+    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
 
     /**
      * Errors after which the pool is certainly unchanged. After any other error the change may still be applied, so the
      * reservation stays; its claimant name explains it to the operator.
      */
-    private static final Set<Reason> REFUSED = Set.of(
+    private static final Set<Reason> DEFINITE_REJECTIONS = Set.of(
             Reason.INVALID_FIELD,
             Reason.NO_SUCH_POOL,
             Reason.POOL_CHANGED,
@@ -55,48 +55,49 @@ final class DefaultGatewayCheck {
      *
      * @param change completes when the pool's segment has applied the update
      */
-    <T> CompletableFuture<T> whileFree(
+    <T> CompletableFuture<T> withGatewayReserved(
             PoolEntry pool, PoolSpec changed, long deadlineNanos, Supplier<CompletableFuture<T>> change) {
-        PoolSpec now = pool.spec();
+        PoolSpec current = pool.spec();
         Prefix gateway = changed.assumedGateway();
-        if (gateway == null || gateway.equals(now.assumedGateway()) || !now.contains(gateway)) {
+        if (gateway == null || gateway.equals(current.assumedGateway()) || !current.contains(gateway)) {
             return change.get();
         }
-        AddressPlan plan = AddressPlan.of(now);
+        AddressPlan plan = AddressPlan.of(current);
         long unit = plan.unitContaining(gateway).orElseThrow();
         if (plan.isWithheld(unit)) {
             return change.get();
         }
-        Prefix kept = plan.prefix(unit);
-        Claimant gateways = Claimant.subscriber("gateway " + gateway.address() + " of pool " + now.id());
-        Function<PoolEntry, Command> reserve = of -> new Command.Reserve(of.instance(), kept, gateways);
-        Function<PoolEntry, Command> unreserve = of -> new Command.Unreserve(of.instance(), kept);
+        Prefix gatewayUnit = plan.prefix(unit);
+        Claimant claimant = Claimant.subscriber("gateway " + gateway.address() + " of pool " + current.id());
+        Function<PoolEntry, Command> reserve = entry -> new Command.Reserve(entry.instance(), gatewayUnit, claimant);
+        Function<PoolEntry, Command> unreserve = entry -> new Command.Unreserve(entry.instance(), gatewayUnit);
         return requireFree(gateway, changed, deadlineNanos)
                 .thenCompose(
-                        free -> commands.submitOnce(now.id(), ids.next(), Idempotency.NONE, reserve, deadlineNanos))
+                        free -> commands.submitOnce(current.id(), ids.next(), Idempotency.NONE, reserve, deadlineNanos))
                 .thenCompose(reserved -> Futures.either(
                         change.get(),
-                        done -> commands.submitOnce(now.id(), ids.next(), Idempotency.NONE, unreserve, deadlineNanos)
-                                .handle((ended, late) -> done),
-                        problem -> (REFUSED.contains(problem.reason())
+                        done -> commands.submitOnce(
+                                        current.id(), ids.next(), Idempotency.NONE, unreserve, deadlineNanos)
+                                .handle((unreserved, ignored) -> done),
+                        problem -> (DEFINITE_REJECTIONS.contains(problem.reason())
                                         ? commands.submitOnce(
-                                                now.id(), ids.next(), Idempotency.NONE, unreserve, deadlineNanos)
+                                                current.id(), ids.next(), Idempotency.NONE, unreserve, deadlineNanos)
                                         : CompletableFuture.completedFuture(null))
-                                .handle((ended, late) -> {
+                                .handle((unreserved, ignored) -> {
                                     throw problem.exception();
                                 })));
     }
 
     private CompletableFuture<Void> requireFree(Prefix gateway, PoolSpec pool, long deadlineNanos) {
-        return lookups.byAddress(pool.space(), gateway, BY_ITS_OWNER, deadlineNanos)
+        return lookups.byAddress(pool.space(), gateway, LINEARIZABLE, deadlineNanos)
                 .thenAccept(answer -> {
                     if (!answer.allocations().isEmpty()) {
-                        throw taken(gateway, pool, answer);
+                        throw addressTaken(gateway, pool, answer);
                     }
                 });
     }
 
-    private static RuntimeException taken(Prefix gateway, PoolSpec pool, LookupResult answer) {
+    private static RuntimeException addressTaken(Prefix gateway, PoolSpec pool, LookupResult answer) {
         return Problem.of(
                         Reason.ADDRESS_TAKEN,
                         "Address %s would become the default gateway of pool %s, but subscriber %s holds it."

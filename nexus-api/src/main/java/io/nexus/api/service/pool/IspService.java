@@ -47,17 +47,18 @@ import org.jspecify.annotations.Nullable;
  * fail with a {@code ProblemException}.
  */
 public final class IspService {
-    private static final int ANY = -1;
+    private static final int ANY_REVISION = -1;
 
     private final CatalogueDirectory directory;
-    private final ReplicaFreshness ages;
+    private final ReplicaFreshness replicaFreshness;
     private final CommandRouter router;
     private final CommandIds ids;
     private final CatalogueCalls catalogue;
 
-    public IspService(CatalogueDirectory directory, ReplicaFreshness ages, CommandRouter router, CommandIds ids) {
+    public IspService(
+            CatalogueDirectory directory, ReplicaFreshness replicaFreshness, CommandRouter router, CommandIds ids) {
         this.directory = directory;
-        this.ages = ages;
+        this.replicaFreshness = replicaFreshness;
         this.router = router;
         this.ids = ids;
         this.catalogue = new CatalogueCalls(router, ids);
@@ -117,14 +118,14 @@ public final class IspService {
         return guarded(() -> {
             IspSpec spec = spec(request);
             boolean isKnown = directory.isp(spec.id()) != null;
-            Command command = write(request, new PutIsp(spec, ifRevision == null ? ANY : ifRevision));
+            Command command = write(request, new PutIsp(spec, ifRevision == null ? ANY_REVISION : ifRevision));
             String body = Arrays.toString(CommandCodec.encode(command));
             return catalogue
                     .call("put isp", spec.id(), idempotency, deadlineNanos, body)
                     .submit(command)
-                    .thenApply(decided -> {
-                        Outcome.IspAccepted accepted = (Outcome.IspAccepted) Outcomes.accepted(decided);
-                        return new Written(accepted.isp(), accepted.changed() && !isKnown, decided.token());
+                    .thenApply(result -> {
+                        Outcome.IspAccepted accepted = (Outcome.IspAccepted) Outcomes.accepted(result);
+                        return new Written(accepted.isp(), accepted.changed() && !isKnown, result.token());
                     });
         });
     }
@@ -157,13 +158,13 @@ public final class IspService {
             String id, @Nullable Integer ifRevision, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
             RequestValidator.pool("id", id);
-            RemoveIsp command = new RemoveIsp(id, ifRevision == null ? ANY : ifRevision);
+            RemoveIsp command = new RemoveIsp(id, ifRevision == null ? ANY_REVISION : ifRevision);
             return catalogue
                     .call("delete isp", id, idempotency, deadlineNanos, ifRevision)
                     .submit(command)
-                    .thenApply(decided -> {
-                        Outcomes.accepted(decided);
-                        return decided.token();
+                    .thenApply(result -> {
+                        Outcomes.accepted(result);
+                        return result.token();
                     });
         });
     }
@@ -171,40 +172,42 @@ public final class IspService {
     public CompletableFuture<Read> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         return guarded(() -> {
             RequestValidator.pool("id", id);
-            return ages.catalogueOnce(freshness, deadlineNanos).thenCompose(copies -> read(id, copies, deadlineNanos));
+            return replicaFreshness
+                    .catalogueOnce(freshness, deadlineNanos)
+                    .thenCompose(replicas -> read(id, replicas, deadlineNanos));
         });
     }
 
-    private CompletableFuture<Read> read(String id, ReplicaFreshness copies, long deadlineNanos) {
-        ReadPosition here = copies.of(META_SEGMENT);
-        IspEntry known = directory.isp(id);
-        if (known != null) {
-            return CompletableFuture.completedFuture(new Read(known, here, ages.selfId()));
+    private CompletableFuture<Read> read(String id, ReplicaFreshness replicas, long deadlineNanos) {
+        ReadPosition asOf = replicas.of(META_SEGMENT);
+        IspEntry local = directory.isp(id);
+        if (local != null) {
+            return CompletableFuture.completedFuture(new Read(local, asOf, replicaFreshness.selfId()));
         }
         return router.submit(META_SEGMENT, ids.next(), new FindIsp(id), deadlineNanos)
-                .thenApply(decided -> {
-                    refuse(decided);
+                .thenApply(result -> {
+                    throwIfRejected(result);
                     return new Read(
-                            ((Outcome.IspAccepted) decided.outcome()).isp(),
+                            ((Outcome.IspAccepted) result.outcome()).isp(),
                             new ReadPosition(
                                     META_SEGMENT,
-                                    decided.token().incarnation(),
-                                    decided.token().seq(),
+                                    result.token().incarnation(),
+                                    result.token().seq(),
                                     0,
                                     ReplicaRole.OWNER),
-                            ages.selfId());
+                            replicaFreshness.selfId());
                 });
     }
 
     public CompletableFuture<Listed> list(Requests.Freshness freshness, long deadlineNanos) {
-        return ages.catalogueOnce(freshness, deadlineNanos).thenApply(copies -> {
-            ReadPosition here = copies.of(META_SEGMENT);
-            return new Listed(directory.isps(), here, ages.selfId());
+        return replicaFreshness.catalogueOnce(freshness, deadlineNanos).thenApply(replicas -> {
+            ReadPosition asOf = replicas.of(META_SEGMENT);
+            return new Listed(directory.isps(), asOf, replicaFreshness.selfId());
         });
     }
 
     /** Returns the ISP configurations in the local replica, sorted by id. */
-    public List<IspEntry> known() {
+    public List<IspEntry> localEntries() {
         return directory.isps();
     }
 
@@ -236,16 +239,16 @@ public final class IspService {
         return spec;
     }
 
-    private static boolean isAlternative(String field, String given, String byDefault, String alternative) {
-        if (!given.isEmpty() && !given.equalsIgnoreCase(byDefault) && !given.equalsIgnoreCase(alternative)) {
+    private static boolean isAlternative(String field, String value, String byDefault, String alternative) {
+        if (!value.isEmpty() && !value.equalsIgnoreCase(byDefault) && !value.equalsIgnoreCase(alternative)) {
             throw Problem.field(field, "The value must be %s or %s.", byDefault, alternative)
                     .exception();
         }
-        return given.equalsIgnoreCase(alternative);
+        return value.equalsIgnoreCase(alternative);
     }
 
-    private static void refuse(CommandResult decided) {
-        if (decided.outcome() instanceof Outcome.Rejected rejected) {
+    private static void throwIfRejected(CommandResult result) {
+        if (result.outcome() instanceof Outcome.Rejected rejected) {
             throw Outcomes.problem(rejected);
         }
     }

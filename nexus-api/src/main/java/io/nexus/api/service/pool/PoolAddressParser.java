@@ -54,20 +54,20 @@ final class PoolAddressParser {
      * The addresses after an update. On a range pool, a CIDR alone changes only the subnet, so a client that knows no ranges
      * can write back what it has read. An empty {@code range} makes the pool own its whole subnet.
      */
-    static Addresses ofChangedPool(PoolSpec now, Requests.PoolChange change) {
+    static Addresses ofChangedPool(PoolSpec current, Requests.PoolChange change) {
         Set<String> fields = change.fields();
         boolean hasCidr = fields.contains("cidr");
         boolean hasRange = fields.contains("range");
         String cidr = hasCidr ? change.body().cidr() : "";
-        AddressRange wanted = range(cidr, hasRange ? change.body().options().range() : "", now.unitLength());
+        AddressRange wanted = range(cidr, hasRange ? change.body().options().range() : "", current.unitLength());
         if (wanted != null) {
-            return resized(now, wanted, cidr);
+            return resized(current, wanted, cidr);
         }
-        PoolRange range = now.range();
+        PoolRange range = current.range();
         if (range == null) {
             return hasCidr
-                    ? resized(now, prefix(cidr))
-                    : new Addresses(now.cidr(), null, now.extent().shrinksTo());
+                    ? resized(current, prefix(cidr))
+                    : new Addresses(current.cidr(), null, current.extent().shrinksTo());
         }
         Prefix subnet = hasCidr ? prefix(cidr) : range.subnet();
         requireInside(range.addresses(), subnet);
@@ -76,20 +76,21 @@ final class PoolAddressParser {
                 : Addresses.of(new PoolRange(range.addresses(), subnet, range.addresses(), range.shrinksTo()));
     }
 
-    private static Addresses resized(PoolSpec now, Prefix wanted) {
-        boolean shrinks = now.cidr().contains(wanted) && !now.cidr().equals(wanted);
-        return shrinks ? new Addresses(now.cidr(), null, wanted) : new Addresses(wanted, null, null);
+    private static Addresses resized(PoolSpec current, Prefix wanted) {
+        boolean shrinks = current.cidr().contains(wanted) && !current.cidr().equals(wanted);
+        return shrinks ? new Addresses(current.cidr(), null, wanted) : new Addresses(wanted, null, null);
     }
 
     /** Unless the request names a subnet, the pool keeps its own and widens it as far as the range needs. */
-    private static Addresses resized(PoolSpec now, AddressRange wanted, String cidr) {
-        if (wanted.first().family() != now.cidr().family()) {
-            throw RequestValidator.wrong("range", "%s is not in the pool's address family.", wanted.firstToLast());
+    private static Addresses resized(PoolSpec current, AddressRange wanted, String cidr) {
+        if (wanted.first().family() != current.cidr().family()) {
+            throw RequestValidator.invalid("range", "%s is not in the pool's address family.", wanted.firstToLast());
         }
-        boolean shrinks = now.addresses().contains(wanted) && !now.addresses().equals(wanted);
-        AddressRange owned = shrinks ? now.addresses() : wanted;
+        boolean shrinks =
+                current.addresses().contains(wanted) && !current.addresses().equals(wanted);
+        AddressRange owned = shrinks ? current.addresses() : wanted;
         Prefix named = namedSubnet(cidr, owned);
-        Prefix subnet = named != null ? named : now.subnet().commonPrefix(owned.coveringPrefix());
+        Prefix subnet = named != null ? named : current.subnet().commonPrefix(owned.coveringPrefix());
         return Addresses.of(new PoolRange(owned, subnet, owned, shrinks ? wanted : null));
     }
 
@@ -100,7 +101,7 @@ final class PoolAddressParser {
         }
         AddressRange inCidr = RequestValidator.value("cidr", PoolRange.parse(cidr, prefixLength));
         if (!range.isEmpty()) {
-            throw RequestValidator.wrong("cidr", "If range is set, cidr must be the subnet, such as 10.0.0.0/24.");
+            throw RequestValidator.invalid("cidr", "If range is set, cidr must be the subnet, such as 10.0.0.0/24.");
         }
         return inCidr;
     }
@@ -116,7 +117,7 @@ final class PoolAddressParser {
 
     private static void requireInside(AddressRange range, Prefix subnet) {
         if (!range.isInside(subnet)) {
-            throw RequestValidator.wrong(
+            throw RequestValidator.invalid(
                     "cidr",
                     "%s does not contain the pool's range %s. In a range pool, cidr is the subnet and range"
                             + " selects the addresses.",

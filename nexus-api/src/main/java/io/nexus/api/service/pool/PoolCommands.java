@@ -33,7 +33,7 @@ public final class PoolCommands {
     private static final int ATTEMPTS_MAX = 3;
 
     /** The field that names the pool in allocation requests. */
-    private static final String FIELD = "pool_id";
+    private static final String POOL_FIELD = "pool_id";
 
     private final PoolResolver poolResolver;
     private final CommandRouter router;
@@ -50,10 +50,10 @@ public final class PoolCommands {
      *
      * @param isReplay true if this is the outcome of an earlier attempt, so nothing changed now
      */
-    public record Done(PoolEntry pool, Outcome decided, Token token, boolean isReplay) {
+    public record Result(PoolEntry pool, Outcome rawOutcome, Token token, boolean isReplay) {
         /** Returns the outcome of a mutating command. */
-        public Outcome.Accepted outcome() {
-            return (Outcome.Accepted) decided;
+        public Outcome.Accepted accepted() {
+            return (Outcome.Accepted) rawOutcome;
         }
     }
 
@@ -62,16 +62,16 @@ public final class PoolCommands {
      *
      * @param command builds the command for the resolved pool; may throw a {@code ProblemException}
      */
-    public CompletableFuture<Done> submit(
+    public CompletableFuture<Result> submit(
             String poolId, long commandId, Function<PoolEntry, Command> command, long deadlineNanos) {
-        return poolResolver.resolvePool(FIELD, poolId, deadlineNanos).thenCompose(pool -> {
+        return poolResolver.resolvePool(POOL_FIELD, poolId, deadlineNanos).thenCompose(pool -> {
             Call call = new Call(commandId, command, deadlineNanos);
             return poolResolver.isOpen(pool) ? call.submit(pool, 1) : call.open(pool, 1);
         });
     }
 
     /** Submits a command that the segment does not deduplicate by itself; see {@link Idempotency#once}. */
-    public CompletableFuture<Done> submitOnce(
+    public CompletableFuture<Result> submitOnce(
             String poolId,
             long commandId,
             Idempotency idempotency,
@@ -82,7 +82,7 @@ public final class PoolCommands {
     }
 
     /** Submits a command that the segment deduplicates by itself; see {@link Idempotency#withAge}. */
-    public CompletableFuture<Done> submit(
+    public CompletableFuture<Result> submit(
             String poolId,
             long commandId,
             Idempotency idempotency,
@@ -93,24 +93,24 @@ public final class PoolCommands {
 
     /** Sends the pool's current definition to its segment. */
     CompletableFuture<Void> open(PoolEntry pool, long deadlineNanos) {
-        return tell(pool, deadlineNanos).thenAccept(outcome -> {
+        return submitOpen(pool, deadlineNanos).thenAccept(outcome -> {
             if (outcome instanceof Outcome.Rejected rejected) {
-                throw ended(rejected.reason()) ? halfDeleted(pool) : problem(rejected);
+                throw isPoolGone(rejected.reason()) ? deletionIncomplete(pool) : problem(rejected);
             }
         });
     }
 
-    private CompletableFuture<Outcome> tell(PoolEntry pool, long deadlineNanos) {
+    private CompletableFuture<Outcome> submitOpen(PoolEntry pool, long deadlineNanos) {
         return router.submit(pool.segment(), ids.next(), new Command.OpenPool(pool), deadlineNanos)
-                .thenApply(decided -> {
-                    if (!(decided.outcome() instanceof Outcome.Rejected)) {
+                .thenApply(result -> {
+                    if (!(result.outcome() instanceof Outcome.Rejected)) {
                         poolResolver.markOpen(pool);
                     }
-                    return decided.outcome();
+                    return result.outcome();
                 });
     }
 
-    private static RuntimeException halfDeleted(PoolEntry pool) {
+    private static RuntimeException deletionIncomplete(PoolEntry pool) {
         return Problem.of(
                         Reason.POOL_SEALED,
                         "Pool %s is being deleted. Delete it again to complete the deletion.",
@@ -118,7 +118,7 @@ public final class PoolCommands {
                 .exception();
     }
 
-    private static boolean ended(Reason reason) {
+    private static boolean isPoolGone(Reason reason) {
         return reason == Reason.NO_SUCH_POOL || reason == Reason.POOL_SEALED;
     }
 
@@ -136,22 +136,22 @@ public final class PoolCommands {
         /**
          * Opens the pool, then submits. The segment may lack the revision, or the local replica may only be lagging.
          */
-        CompletableFuture<Done> open(PoolEntry pool, int attempt) {
-            return tell(pool, deadlineNanos)
+        CompletableFuture<Result> open(PoolEntry pool, int attempt) {
+            return submitOpen(pool, deadlineNanos)
                     .thenCompose(outcome -> outcome instanceof Outcome.Rejected rejected
-                            ? refused(pool, rejected, attempt, rejected.reason() == Reason.POOL_SEALED)
+                            ? onRejected(pool, rejected, attempt, rejected.reason() == Reason.POOL_SEALED)
                             : submit(pool, attempt));
         }
 
-        CompletableFuture<Done> submit(PoolEntry pool, int attempt) {
+        CompletableFuture<Result> submit(PoolEntry pool, int attempt) {
             return router.submit(pool.segment(), commandId, command.apply(pool), deadlineNanos)
-                    .thenCompose(decided -> {
-                        Outcome outcome = Outcome.Replayed.unwrap(decided.outcome());
+                    .thenCompose(result -> {
+                        Outcome outcome = Outcome.Replayed.unwrap(result.outcome());
                         if (!(outcome instanceof Outcome.Rejected rejected)) {
                             return CompletableFuture.completedFuture(
-                                    new Done(pool, outcome, decided.token(), isReplay(decided)));
+                                    new Result(pool, outcome, result.token(), isReplay(result)));
                         }
-                        return refused(pool, rejected, attempt, false);
+                        return onRejected(pool, rejected, attempt, false);
                     });
         }
 
@@ -161,16 +161,16 @@ public final class PoolCommands {
          *
          * @param isSealed true if this instance has certainly been sealed
          */
-        private CompletableFuture<Done> refused(
+        private CompletableFuture<Result> onRejected(
                 PoolEntry pool, Outcome.Rejected rejected, int attempt, boolean isSealed) {
-            if (!ended(rejected.reason()) || attempt == ATTEMPTS_MAX) {
+            if (!isPoolGone(rejected.reason()) || attempt == ATTEMPTS_MAX) {
                 return CompletableFuture.failedFuture(problem(rejected));
             }
             return poolResolver
-                    .fetchPool(FIELD, pool.spec().id(), deadlineNanos)
-                    .thenCompose(now -> isSealed && now.instance() == pool.instance()
-                            ? CompletableFuture.failedFuture(halfDeleted(pool))
-                            : open(now, attempt + 1));
+                    .fetchPool(POOL_FIELD, pool.spec().id(), deadlineNanos)
+                    .thenCompose(current -> isSealed && current.instance() == pool.instance()
+                            ? CompletableFuture.failedFuture(deletionIncomplete(pool))
+                            : open(current, attempt + 1));
         }
     }
 }

@@ -38,15 +38,15 @@ final class PoolDeletion {
      * How long an abort is retried: half the lifetime of an unfinished removal mark. A later abort could clear the mark
      * of another deletion that has sealed the pool since.
      */
-    private static final long GIVE_UP_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long ABORT_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    private static final long TRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long ABORT_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** Errors after which an abort is retried. The last two mean that this node is overloaded or was paused. */
-    private static final Set<Reason> NOT_HEARD =
+    private static final Set<Reason> RETRYABLE =
             Set.of(Reason.OUTCOME_UNKNOWN, Reason.NO_LEADER, Reason.OVERLOADED, Reason.NODE_STARTING);
 
     /** After these errors the segment may have sealed the pool, or may still do so. After any other, it has not. */
-    private static final Set<Reason> PERHAPS_ENDED = Set.of(Reason.OUTCOME_UNKNOWN, Reason.INVARIANT_BROKEN);
+    private static final Set<Reason> POSSIBLY_SEALED = Set.of(Reason.OUTCOME_UNKNOWN, Reason.INVARIANT_BROKEN);
 
     private final PoolCommands commands;
     private final CommandRouter router;
@@ -65,24 +65,24 @@ final class PoolDeletion {
      * @return the consistency token of the catalogue write
      */
     CompletableFuture<Token> run(PoolEntry pool, long deadlineNanos) {
-        long request = ids.next();
-        return submit(META_SEGMENT, new BeginRemoval(pool.instance(), request), deadlineNanos)
+        long removalId = ids.next();
+        return submit(META_SEGMENT, new BeginRemoval(pool.instance(), removalId), deadlineNanos)
                 .exceptionallyCompose(thrown -> {
-                    Problem why = Problems.of(thrown);
-                    boolean mayBegin = why.reason() == Reason.OUTCOME_UNKNOWN; // no caller would clear the mark
-                    return mayBegin ? giveUp(pool, request, why, deadlineNanos) : failed(why);
+                    Problem problem = Problems.of(thrown);
+                    boolean mayBeMarked = problem.reason() == Reason.OUTCOME_UNKNOWN; // no caller would clear the mark
+                    return mayBeMarked ? abort(pool, removalId, problem, deadlineNanos) : failed(problem);
                 })
                 .thenCompose(begun -> {
-                    refuse(begun);
+                    throwIfRejected(begun);
                     return seal(pool, true, deadlineNanos)
-                            .thenAccept(PoolDeletion::refuse)
+                            .thenAccept(PoolDeletion::throwIfRejected)
                             .exceptionallyCompose(thrown -> {
-                                Problem why = Problems.of(thrown);
-                                boolean mayHaveEnded = PERHAPS_ENDED.contains(why.reason());
-                                return mayHaveEnded ? failed(why) : giveUp(pool, request, why, deadlineNanos);
+                                Problem problem = Problems.of(thrown);
+                                boolean mayBeSealed = POSSIBLY_SEALED.contains(problem.reason());
+                                return mayBeSealed ? failed(problem) : abort(pool, removalId, problem, deadlineNanos);
                             });
                 })
-                .thenCompose(ended ->
+                .thenCompose(ignored ->
                         router.submit(META_SEGMENT, ids.next(), new Command.RemovePool(pool.instance()), deadlineNanos))
                 .thenApply(PoolDeletion::token);
     }
@@ -91,9 +91,9 @@ final class PoolDeletion {
     private CompletableFuture<Outcome> seal(PoolEntry pool, boolean mayOpen, long deadlineNanos) {
         return submit(pool.segment(), new Command.SealPool(pool.instance()), deadlineNanos)
                 .thenCompose(outcome -> {
-                    boolean isUnheardOf =
+                    boolean isUnknown =
                             outcome instanceof Rejected rejected && rejected.reason() == Reason.NO_SUCH_POOL;
-                    return isUnheardOf && mayOpen
+                    return isUnknown && mayOpen
                             ? commands.open(pool, deadlineNanos).thenCompose(opened -> seal(pool, false, deadlineNanos))
                             : CompletableFuture.completedFuture(outcome);
                 });
@@ -103,36 +103,37 @@ final class PoolDeletion {
      * Clears the removal mark, and fails with the given problem whether or not that succeeds in time. The abort has its
      * own deadline, because a segment without a leader uses up almost all of the request's time.
      */
-    private <T> CompletableFuture<T> giveUp(PoolEntry pool, long request, Problem why, long deadlineNanos) {
+    private <T> CompletableFuture<T> abort(PoolEntry pool, long removalId, Problem problem, long deadlineNanos) {
         long now = System.nanoTime();
-        boolean isAlive = why.reason() == Reason.POOL_IN_USE;
-        return tell(new GiveUpRemoval(pool.instance(), request, isAlive), now + GIVE_UP_NANOS)
+        boolean isInUse = problem.reason() == Reason.POOL_IN_USE;
+        return submitAbort(new GiveUpRemoval(pool.instance(), removalId, isInUse), now + ABORT_TIMEOUT_NANOS)
                 .copy() // the timeout applies to the copy; the retries continue
                 .orTimeout(Math.max(1, (deadlineNanos - now) / 2), TimeUnit.NANOSECONDS)
                 .handle((done, failure) -> {
-                    throw why.exception();
+                    throw problem.exception();
                 });
     }
 
     /** Retries the abort until the meta group applies it, because the outage that failed the request may last. */
-    private CompletableFuture<Outcome> tell(GiveUpRemoval command, long untilNanos) {
-        return submit(META_SEGMENT, command, System.nanoTime() + TRY_NANOS).exceptionallyCompose(thrown -> {
-            Problem why = Problems.of(thrown);
-            if (!NOT_HEARD.contains(why.reason()) || untilNanos - System.nanoTime() <= 0) {
-                return failed(why);
-            }
-            Executor later = CompletableFuture.delayedExecutor(TRY_NANOS, TimeUnit.NANOSECONDS);
-            return CompletableFuture.supplyAsync(() -> tell(command, untilNanos), later)
-                    .thenCompose(Function.identity());
-        });
+    private CompletableFuture<Outcome> submitAbort(GiveUpRemoval command, long untilNanos) {
+        return submit(META_SEGMENT, command, System.nanoTime() + ABORT_ATTEMPT_NANOS)
+                .exceptionallyCompose(thrown -> {
+                    Problem problem = Problems.of(thrown);
+                    if (!RETRYABLE.contains(problem.reason()) || untilNanos - System.nanoTime() <= 0) {
+                        return failed(problem);
+                    }
+                    Executor delayed = CompletableFuture.delayedExecutor(ABORT_ATTEMPT_NANOS, TimeUnit.NANOSECONDS);
+                    return CompletableFuture.supplyAsync(() -> submitAbort(command, untilNanos), delayed)
+                            .thenCompose(Function.identity());
+                });
     }
 
-    private static <T> CompletableFuture<T> failed(Problem why) {
-        return CompletableFuture.failedFuture(why.exception());
+    private static <T> CompletableFuture<T> failed(Problem problem) {
+        return CompletableFuture.failedFuture(problem.exception());
     }
 
     private static Token token(CommandResult removed) {
-        refuse(removed.outcome());
+        throwIfRejected(removed.outcome());
         return removed.token();
     }
 
@@ -140,7 +141,7 @@ final class PoolDeletion {
         return router.submit(segment, ids.next(), command, deadlineNanos).thenApply(CommandResult::outcome);
     }
 
-    private static void refuse(Outcome outcome) {
+    private static void throwIfRejected(Outcome outcome) {
         if (outcome instanceof Rejected rejected) {
             throw Outcomes.problem(rejected);
         }

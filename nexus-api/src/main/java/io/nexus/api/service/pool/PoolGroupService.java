@@ -42,25 +42,25 @@ import org.jspecify.annotations.Nullable;
 public final class PoolGroupService {
     private final CatalogueDirectory directory;
     private final PoolDirectory pools;
-    private final ReplicaFreshness ages;
+    private final ReplicaFreshness replicaFreshness;
     private final PoolResolver poolResolver;
     private final CatalogueCalls catalogue;
 
     /**
      * Creates the service.
      *
-     * @param ages the staleness of the replicas that pool groups and their pools are read from
+     * @param replicaFreshness the staleness of the replicas that pool groups and their pools are read from
      */
     public PoolGroupService(
             CatalogueDirectory directory,
             PoolDirectory pools,
-            ReplicaFreshness ages,
+            ReplicaFreshness replicaFreshness,
             PoolResolver poolResolver,
             CommandRouter router,
             CommandIds ids) {
         this.directory = directory;
         this.pools = pools;
-        this.ages = ages;
+        this.replicaFreshness = replicaFreshness;
         this.poolResolver = poolResolver;
         this.catalogue = new CatalogueCalls(router, ids);
     }
@@ -91,7 +91,7 @@ public final class PoolGroupService {
      *
      * @param asOf the positions of the catalogue and of the segments of the pools
      */
-    public record GroupsSeen(List<GroupView> groups, List<ReadPosition> asOf) {}
+    public record GroupListing(List<GroupView> groups, List<ReadPosition> asOf) {}
 
     public CompletableFuture<Written> create(String id, List<String> poolIds, long deadlineNanos) {
         return create(id, poolIds, Idempotency.NONE, deadlineNanos);
@@ -144,12 +144,12 @@ public final class PoolGroupService {
                 .thenCompose(group -> catalogue
                         .call("delete group", id, idempotency, deadlineNanos)
                         .submit(new RemoveGroup(group.instance())))
-                .thenApply(decided -> {
-                    Outcomes.accepted(decided);
-                    if (!Outcomes.isReplay(decided)) {
+                .thenApply(result -> {
+                    Outcomes.accepted(result);
+                    if (!Outcomes.isReplay(result)) {
                         poolResolver.cacheGroup(id, null);
                     }
-                    return decided.token();
+                    return result.token();
                 }));
     }
 
@@ -163,38 +163,41 @@ public final class PoolGroupService {
     }
 
     /** Reads one pool group with the requested consistency. Fails with NO_SUCH_POOL if it does not exist. */
-    public CompletableFuture<GroupsSeen> get(String id, Requests.Freshness freshness, long deadlineNanos) {
+    public CompletableFuture<GroupListing> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         if (freshness.equals(Requests.Freshness.ANY)) {
-            Map<Integer, ReadPosition> before = ages.now();
-            return get(id, deadlineNanos).thenApply(group -> seen(before, List.of(group)));
+            Map<Integer, ReadPosition> positions = replicaFreshness.now();
+            return get(id, deadlineNanos).thenApply(group -> listing(positions, List.of(group)));
         }
         return guarded(() -> {
             RequestValidator.pool("id", id);
-            return ages.once(freshness, true, () -> segments(directory.group(id)), deadlineNanos)
-                    .thenApply(copies -> {
-                        Map<Integer, ReadPosition> before = copies.now();
+            return replicaFreshness
+                    .once(freshness, true, () -> segments(directory.group(id)), deadlineNanos)
+                    .thenApply(replicas -> {
+                        Map<Integer, ReadPosition> positions = replicas.now();
                         GroupEntry group = directory.group(id);
                         if (group == null) {
                             throw noSuchGroup(id);
                         }
-                        return seen(before, List.of(view(group)));
+                        return listing(positions, List.of(view(group)));
                     });
         });
     }
 
     /** Reads all pool groups, sorted by id. */
-    public CompletableFuture<GroupsSeen> list(Requests.Freshness freshness, long deadlineNanos) {
-        return ages.once(freshness, true, () -> segments(directory.groups()), deadlineNanos)
-                .thenApply(copies -> seen(
-                        copies.now(),
+    public CompletableFuture<GroupListing> list(Requests.Freshness freshness, long deadlineNanos) {
+        return replicaFreshness
+                .once(freshness, true, () -> segments(directory.groups()), deadlineNanos)
+                .thenApply(replicas -> listing(
+                        replicas.now(),
                         directory.groups().stream().map(this::view).toList()));
     }
 
-    private GroupsSeen seen(Map<Integer, ReadPosition> before, List<GroupView> groups) {
-        return new GroupsSeen(
+    private GroupListing listing(Map<Integer, ReadPosition> positions, List<GroupView> groups) {
+        return new GroupListing(
                 groups,
                 ReplicaFreshness.pick(
-                        before, segments(groups.stream().map(GroupView::entry).toList())));
+                        positions,
+                        segments(groups.stream().map(GroupView::entry).toList())));
     }
 
     /** Returns no segments for a pool group that the local catalogue lacks. */
@@ -231,12 +234,12 @@ public final class PoolGroupService {
                 });
     }
 
-    private Written written(CommandResult decided) {
-        Outcome.GroupAccepted accepted = (Outcome.GroupAccepted) Outcomes.accepted(decided);
-        if (!Outcomes.isReplay(decided)) {
+    private Written written(CommandResult result) {
+        Outcome.GroupAccepted accepted = (Outcome.GroupAccepted) Outcomes.accepted(result);
+        if (!Outcomes.isReplay(result)) {
             poolResolver.cacheGroup(accepted.group().id(), accepted.group());
         }
-        return new Written(view(accepted.group()), accepted.changed(), decided.token());
+        return new Written(view(accepted.group()), accepted.changed(), result.token());
     }
 
     private GroupView view(GroupEntry group) {
@@ -244,9 +247,9 @@ public final class PoolGroupService {
         long allocated = 0;
         for (String id : group.pools()) {
             PoolEntry pool = pools.byId(id);
-            PoolUse use = pool == null ? null : pools.use(pool.instance());
-            size += use == null ? 0 : use.size();
-            allocated += use == null ? 0 : use.allocated();
+            PoolUse usage = pool == null ? null : pools.use(pool.instance());
+            size += usage == null ? 0 : usage.size();
+            allocated += usage == null ? 0 : usage.allocated();
         }
         return new GroupView(group, size, allocated);
     }

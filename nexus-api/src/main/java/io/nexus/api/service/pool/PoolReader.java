@@ -33,27 +33,27 @@ public final class PoolReader {
      *
      * @param asOf the positions of the catalogue and of the pools' segments
      */
-    public record PoolsSeen(List<PoolView> pools, List<ReadPosition> asOf) {
-        private static PoolsSeen of(Map<Integer, ReadPosition> before, List<PoolView> pools) {
-            return new PoolsSeen(
-                    pools, ReplicaFreshness.pick(before, pools.stream().map(PoolView::entry)));
+    public record PoolListing(List<PoolView> pools, List<ReadPosition> asOf) {
+        private static PoolListing of(Map<Integer, ReadPosition> positions, List<PoolView> pools) {
+            return new PoolListing(
+                    pools, ReplicaFreshness.pick(positions, pools.stream().map(PoolView::entry)));
         }
     }
 
     /** Reads one pool. Fails with NO_SUCH_POOL if it does not exist. */
-    public CompletableFuture<PoolsSeen> get(String id, Requests.Freshness freshness, long deadlineNanos) {
+    public CompletableFuture<PoolListing> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         if (freshness.equals(Requests.Freshness.ANY)) {
-            Map<Integer, ReadPosition> before = pools.ages().now();
-            return pools.get(id, deadlineNanos).thenApply(pool -> PoolsSeen.of(before, List.of(pool)));
+            Map<Integer, ReadPosition> positions = pools.replicaFreshness().now();
+            return pools.get(id, deadlineNanos).thenApply(pool -> PoolListing.of(positions, List.of(pool)));
         }
-        String known = RequestValidator.pool("id", id);
-        return once(List.of(known), freshness, deadlineNanos).thenApply(copies -> {
-            Map<Integer, ReadPosition> before = copies.now();
-            List<PoolView> found = pools.known(List.of(known));
+        String poolId = RequestValidator.pool("id", id);
+        return awaitConsistency(List.of(poolId), freshness, deadlineNanos).thenApply(replicas -> {
+            Map<Integer, ReadPosition> positions = replicas.now();
+            List<PoolView> found = pools.localPools(List.of(poolId));
             if (found.isEmpty()) {
-                throw PoolResolver.noSuchPool("id", known);
+                throw PoolResolver.noSuchPool("id", poolId);
             }
-            return PoolsSeen.of(before, found);
+            return PoolListing.of(positions, found);
         });
     }
 
@@ -62,8 +62,8 @@ public final class PoolReader {
      *
      * @param space empty for all spaces
      */
-    public CompletableFuture<PoolsSeen> list(String space, Requests.Freshness freshness, long deadlineNanos) {
-        return pools.ages()
+    public CompletableFuture<PoolListing> list(String space, Requests.Freshness freshness, long deadlineNanos) {
+        return pools.replicaFreshness()
                 .once(
                         freshness,
                         true,
@@ -73,7 +73,7 @@ public final class PoolReader {
                             return segments;
                         },
                         deadlineNanos)
-                .thenApply(copies -> PoolsSeen.of(copies.now(), pools.list(space)));
+                .thenApply(replicas -> PoolListing.of(replicas.now(), pools.list(space)));
     }
 
     /**
@@ -81,35 +81,37 @@ public final class PoolReader {
      *
      * @param asOf the positions of the catalogue and of the pool's segment
      */
-    public record ReservationsSeen(List<UnitReader.Reservation> reservations, List<ReadPosition> asOf) {}
+    public record ReservationListing(List<UnitReader.Reservation> reservations, List<ReadPosition> asOf) {}
 
     /** Lists the reservations of a pool. Fails with NO_SUCH_POOL if it does not exist. */
-    public CompletableFuture<ReservationsSeen> reservations(
+    public CompletableFuture<ReservationListing> reservations(
             String poolId, Requests.Freshness freshness, long deadlineNanos) {
-        List<String> asked = List.of(RequestValidator.pool("pool_id", poolId));
-        return once(asked, freshness, deadlineNanos).thenCompose(copies -> {
-            Map<Integer, ReadPosition> before = copies.now();
+        List<String> requested = List.of(RequestValidator.pool("pool_id", poolId));
+        return awaitConsistency(requested, freshness, deadlineNanos).thenCompose(replicas -> {
+            Map<Integer, ReadPosition> positions = replicas.now();
             return lookups.reservations(poolId)
-                    .thenApply(found -> new ReservationsSeen(
+                    .thenApply(found -> new ReservationListing(
                             found,
                             ReplicaFreshness.pick(
-                                    before, pools.known(asked).stream().map(PoolView::entry))));
+                                    positions,
+                                    pools.localPools(requested).stream().map(PoolView::entry))));
         });
     }
 
-    private CompletableFuture<ReplicaFreshness> once(
-            List<String> asked, Requests.Freshness freshness, long deadlineNanos) {
-        boolean isKnown = !pools.known(asked).isEmpty();
-        return pools.ages().once(freshness, isKnown, () -> concerned(pools.known(asked)), deadlineNanos);
+    private CompletableFuture<ReplicaFreshness> awaitConsistency(
+            List<String> requested, Requests.Freshness freshness, long deadlineNanos) {
+        boolean isKnown = !pools.localPools(requested).isEmpty();
+        return pools.replicaFreshness()
+                .once(freshness, isKnown, () -> requiredSegments(pools.localPools(requested)), deadlineNanos);
     }
 
     /**
      * Returns the segments that the read depends on. A sealed pool may have been recreated, which only the catalogue
      * shows.
      */
-    private static Set<Integer> concerned(List<PoolView> asked) {
-        Set<Integer> segments = segments(asked.stream());
-        if (asked.stream().anyMatch(pool -> pool.use().sealed())) {
+    private static Set<Integer> requiredSegments(List<PoolView> requested) {
+        Set<Integer> segments = segments(requested.stream());
+        if (requested.stream().anyMatch(pool -> pool.usage().sealed())) {
             segments.add(META_SEGMENT);
         }
         return segments;

@@ -30,7 +30,7 @@ public final class PoolRequestValidator {
     private PoolRequestValidator() {}
 
     public static PoolSpec spec(Requests.NewPool pool) {
-        RequestValidator.reject("id", Ids.poolProblem(pool.id()));
+        RequestValidator.throwIfInvalid("id", Ids.poolProblem(pool.id()));
         return spec(pool, PoolAddressParser.ofNewPool(pool));
     }
 
@@ -57,21 +57,21 @@ public final class PoolRequestValidator {
                         terms(pool.terms()))
                 .withReplicas(replicas(pool.replicas()))
                 .withOptions(options(pool.options()));
-        PoolSpec placed = addresses.applyTo(spec);
-        check(placed.asAsked());
-        if (placed.extent().shrinksTo() != null) {
-            check(placed.shrunk());
+        PoolSpec withAddresses = addresses.applyTo(spec);
+        check(withAddresses.asAsked());
+        if (withAddresses.extent().shrinksTo() != null) {
+            check(withAddresses.shrunk());
         }
-        return placed;
+        return withAddresses;
     }
 
-    private static PoolOptions options(Requests.PoolOptions given) {
-        String attribute = given.radiusAttribute();
+    private static PoolOptions options(Requests.PoolOptions requested) {
+        String attribute = requested.radiusAttribute();
         return new PoolOptions(
                 attribute.isEmpty()
                         ? null
                         : RequestValidator.value("radius_attribute", RadiusAttribute.parse(attribute)),
-                given.allAddresses());
+                requested.allAddresses());
     }
 
     /** Throws one exception that lists all problems of the pool. */
@@ -84,69 +84,69 @@ public final class PoolRequestValidator {
         }
     }
 
-    private static int replicas(long given) {
-        if (given != 0 && given != 1) {
-            throw RequestValidator.wrong(
+    private static int replicas(long requested) {
+        if (requested != 0 && requested != 1) {
+            throw RequestValidator.invalid(
                     "replicas",
                     "%d is not supported. Use 0 for the cluster's replication factor, or 1 for a single-replica pool.",
-                    given);
+                    requested);
         }
-        return (int) given;
+        return (int) requested;
     }
 
-    private static PoolTerms terms(Requests.Terms given) {
-        PoolTerms otherwise = PoolTerms.DEFAULT;
-        if (given.subscriberLimit() < 0) {
-            throw RequestValidator.wrong(
-                    "subscriber_limit", "The value must not be negative, but is %d.", given.subscriberLimit());
+    private static PoolTerms terms(Requests.Terms requested) {
+        PoolTerms defaults = PoolTerms.DEFAULT;
+        if (requested.subscriberLimit() < 0) {
+            throw RequestValidator.invalid(
+                    "subscriber_limit", "The value must not be negative, but is %d.", requested.subscriberLimit());
         }
         return new PoolTerms(
-                given.policy() != null ? given.policy() : otherwise.policy(),
-                given.holdPolicy() != null ? given.holdPolicy() : otherwise.holdPolicy(),
-                seconds("hold_seconds", given.holdSeconds(), 0, otherwise.holdSeconds()),
-                seconds("quarantine_seconds", given.quarantineSeconds(), 0, otherwise.quarantineSeconds()),
-                seconds("decline_seconds", given.declineSeconds(), 0, otherwise.declineSeconds()),
-                seconds("offer_seconds", given.offerSeconds(), 1, otherwise.offerSeconds()),
-                given.subscriberLimit(),
-                seconds("history_seconds", given.historySeconds(), 0, otherwise.historySeconds()),
-                given.draining(),
-                thresholds(given));
+                requested.policy() != null ? requested.policy() : defaults.policy(),
+                requested.holdPolicy() != null ? requested.holdPolicy() : defaults.holdPolicy(),
+                seconds("hold_seconds", requested.holdSeconds(), 0, defaults.holdSeconds()),
+                seconds("quarantine_seconds", requested.quarantineSeconds(), 0, defaults.quarantineSeconds()),
+                seconds("decline_seconds", requested.declineSeconds(), 0, defaults.declineSeconds()),
+                seconds("offer_seconds", requested.offerSeconds(), 1, defaults.offerSeconds()),
+                requested.subscriberLimit(),
+                seconds("history_seconds", requested.historySeconds(), 0, defaults.historySeconds()),
+                requested.draining(),
+                thresholds(requested));
     }
 
-    private static Thresholds thresholds(Requests.Terms given) {
+    private static Thresholds thresholds(Requests.Terms requested) {
         List<Integer> percents = new ArrayList<>();
-        for (long percent : given.thresholds()) {
+        for (long percent : requested.thresholds()) {
             if (percent < 1 || percent > 100) {
-                throw RequestValidator.wrong("thresholds", "%d is not between 1 and 100.", percent);
+                throw RequestValidator.invalid("thresholds", "%d is not between 1 and 100.", percent);
             }
             percents.add((int) percent);
         }
         List<Integer> ascending = percents.stream().sorted().distinct().toList();
-        Long hysteresis = given.thresholdHysteresis();
+        Long hysteresis = requested.thresholdHysteresis();
         if (hysteresis != null && (hysteresis < 0 || hysteresis > 50)) {
-            throw RequestValidator.wrong("threshold_hysteresis", "%d is not between 0 and 50.", hysteresis);
+            throw RequestValidator.invalid("threshold_hysteresis", "%d is not between 0 and 50.", hysteresis);
         }
         int lowest = ascending.isEmpty() ? 100 : ascending.get(0);
-        int standard = Math.min(Thresholds.HYSTERESIS_DEFAULT, lowest - 1);
-        return new Thresholds(ascending, hysteresis == null ? standard : hysteresis.intValue());
+        int defaultHysteresis = Math.min(Thresholds.HYSTERESIS_DEFAULT, lowest - 1);
+        return new Thresholds(ascending, hysteresis == null ? defaultHysteresis : hysteresis.intValue());
     }
 
-    private static long seconds(String field, @Nullable Long given, long min, long otherwise) {
-        if (given != null && (given < min || given > PoolRules.TTL_SECONDS_MAX)) {
-            throw RequestValidator.wrong(
-                    field, "%d is not between %d and %d (ten years).", given, min, PoolRules.TTL_SECONDS_MAX);
+    private static long seconds(String field, @Nullable Long requested, long min, long defaultSeconds) {
+        if (requested != null && (requested < min || requested > PoolRules.TTL_SECONDS_MAX)) {
+            throw RequestValidator.invalid(
+                    field, "%d is not between %d and %d (ten years).", requested, min, PoolRules.TTL_SECONDS_MAX);
         }
-        return given == null ? otherwise : given;
+        return requested == null ? defaultSeconds : requested;
     }
 
     /** An IPv4 pool always allocates single addresses, but accepts any prefix length that fits its CIDR. */
-    private static int unitLength(int given, Prefix cidr) {
+    private static int unitLength(int requested, Prefix cidr) {
         if (cidr.family() == Family.IPV6) {
-            return given;
+            return requested;
         }
-        if (given != 0 && (given < cidr.length() || given > Family.IPV4.bits())) {
-            throw RequestValidator.wrong(
-                    "prefix_length", "%d is not between %d, the length of %s, and 32.", given, cidr.length(), cidr);
+        if (requested != 0 && (requested < cidr.length() || requested > Family.IPV4.bits())) {
+            throw RequestValidator.invalid(
+                    "prefix_length", "%d is not between %d, the length of %s, and 32.", requested, cidr.length(), cidr);
         }
         return Family.IPV4.bits();
     }

@@ -46,25 +46,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PoolService {
     /** Limits the attempts of an update that conflicts with concurrent updates. */
-    private static final int UPDATES_MAX = 3;
+    private static final int UPDATE_ATTEMPTS_MAX = 3;
 
     private final PoolDirectory directory;
     private final PoolResolver poolResolver;
     private final CommandRouter router;
     private final CommandIds ids;
-    private final ReplicaFreshness ages;
+    private final ReplicaFreshness replicaFreshness;
     private final PoolCommands commands;
     private final CatalogueCalls catalogue;
     private final PoolDeletion deletion;
-    private final SingleReplicaPools lone;
-    private final DefaultGatewayCheck gateways;
-    private final ShrinkLeaseTracker leaving = new ShrinkLeaseTracker();
+    private final SingleReplicaPools singleReplicaPools;
+    private final DefaultGatewayCheck gatewayCheck;
+    private final ShrinkLeaseTracker shrinkLeases = new ShrinkLeaseTracker();
 
     /**
      * Creates the service.
      *
-     * @param ages the staleness of the replicas that pools are read from
-     * @param lone places single-replica pools
+     * @param replicaFreshness the staleness of the replicas that pools are read from
+     * @param singleReplicaPools places single-replica pools
      * @param lookups finds the holder of an address that is to become a default gateway
      */
     public PoolService(
@@ -72,45 +72,45 @@ public final class PoolService {
             PoolResolver poolResolver,
             CommandRouter router,
             CommandIds ids,
-            ReplicaFreshness ages,
-            SingleReplicaPools lone,
+            ReplicaFreshness replicaFreshness,
+            SingleReplicaPools singleReplicaPools,
             Lookups lookups) {
         this.directory = directory;
         this.poolResolver = poolResolver;
         this.router = router;
         this.ids = ids;
-        this.ages = ages;
+        this.replicaFreshness = replicaFreshness;
         this.commands = new PoolCommands(poolResolver, router, ids);
         this.deletion = new PoolDeletion(commands, router, ids);
         this.catalogue = new CatalogueCalls(router, ids);
-        this.lone = lone;
-        this.gateways = new DefaultGatewayCheck(lookups, commands, ids);
+        this.singleReplicaPools = singleReplicaPools;
+        this.gatewayCheck = new DefaultGatewayCheck(lookups, commands, ids);
     }
 
     /**
      * A pool with its state on this node.
      *
-     * @param owner the node id of the segment's leader; null if unknown
+     * @param leader the node id of the segment's leader; null if unknown
      * @param node the name of the node that stores a single-replica pool; null for other pools
-     * @param use the usage in the local replica; zero allocations if the replica does not have the pool yet
+     * @param usage the usage in the local replica; zero allocations if the replica does not have the pool yet
      * @param forecast the estimated time until the pool is full, from this node's observations
-     * @param filling true while the pool is being restored from a backup and makes no new allocations
+     * @param restoring true while the pool is being restored from a backup and makes no new allocations
      * @param lastEndMillis for a shrinking pool, see {@link ShrinkLeaseTracker#lastEndMillis}
      */
     public record PoolView(
             PoolEntry entry,
-            @Nullable String owner,
+            @Nullable String leader,
             @Nullable String node,
-            PoolUse use,
+            PoolUse usage,
             PoolForecast forecast,
-            boolean filling,
+            boolean restoring,
             long lastEndMillis) {
         /** Returns ACTIVE, DRAINING, SHRINKING, RETURNING (being restored) or SEALED. */
         public String state() {
-            if (use.sealed()) {
+            if (usage.sealed()) {
                 return "SEALED";
             }
-            if (filling) {
+            if (restoring) {
                 return "RETURNING";
             }
             if (entry.spec().terms().draining()) {
@@ -121,7 +121,7 @@ public final class PoolService {
 
         /** See {@link PoolUse#utilization}. */
         public double utilization() {
-            return use.utilization();
+            return usage.utilization();
         }
     }
 
@@ -156,14 +156,14 @@ public final class PoolService {
     public CompletableFuture<CreatedPool> create(
             Requests.NewPool request, String node, Idempotency idempotency, long deadlineNanos) {
         return guarded(() -> {
-            PoolSpec spec = PoolRequestValidator.spec(lone.asCounted(request));
+            PoolSpec spec = PoolRequestValidator.spec(singleReplicaPools.normalizeReplicas(request));
             requireFeatureLevel(spec);
             return catalogue
                     .call("create pool", spec.id(), idempotency, deadlineNanos, request.sorted(), node)
-                    .submit(new Command.CreatePool(spec, lone.nodes(spec, node)))
-                    .thenCompose(decided -> open(decided, deadlineNanos)
+                    .submit(new Command.CreatePool(spec, singleReplicaPools.candidateNodes(spec, node)))
+                    .thenCompose(result -> open(result, deadlineNanos)
                             .thenApply(view ->
-                                    new CreatedPool(view, accepted(decided).changed(), decided.token())));
+                                    new CreatedPool(view, accepted(result).changed(), result.token())));
         });
     }
 
@@ -171,9 +171,9 @@ public final class PoolService {
      * Opens the catalogue's entry in the pool's segment. A replay does so too, because the first attempt may have
      * stopped before.
      */
-    private CompletableFuture<PoolView> open(CommandResult decided, long deadlineNanos) {
-        PoolEntry entry = Objects.requireNonNull(accepted(decided).pool(), "The catalogue returned no pool entry.");
-        boolean isReplay = Outcomes.isReplay(decided);
+    private CompletableFuture<PoolView> open(CommandResult result, long deadlineNanos) {
+        PoolEntry entry = Objects.requireNonNull(accepted(result).pool(), "The catalogue returned no pool entry.");
+        boolean isReplay = Outcomes.isReplay(result);
         if (!isReplay) {
             poolResolver.cachePool(entry.spec().id(), entry);
         }
@@ -207,33 +207,33 @@ public final class PoolService {
                     change.body().sorted(),
                     new TreeSet<>(change.fields()));
             if (!idempotency.hasReceipts(router)) {
-                return update(change, id, call, UPDATES_MAX, deadlineNanos);
+                return update(change, id, call, UPDATE_ATTEMPTS_MAX, deadlineNanos);
             }
             // Look for a receipt first: the gateway check reserves an address before the catalogue is written.
             return call.submit(new Command.Tick()).thenCompose(earlier -> {
                 accepted(earlier);
                 return Outcomes.isReplay(earlier)
                         ? changed(earlier, deadlineNanos)
-                        : update(change, id, call, UPDATES_MAX, deadlineNanos);
+                        : update(change, id, call, UPDATE_ATTEMPTS_MAX, deadlineNanos);
             });
         });
     }
 
     private CompletableFuture<ChangedPool> update(
-            Requests.PoolChange change, String id, CatalogueCalls.Call call, int attempts, long deadlineNanos) {
+            Requests.PoolChange change, String id, CatalogueCalls.Call call, int attemptsLeft, long deadlineNanos) {
         return poolResolver.fetchPool("id", id, deadlineNanos).thenCompose(entry -> {
-            PoolSpec wanted = PoolUpdateValidator.changed(entry.spec(), change);
+            PoolSpec wanted = PoolUpdateValidator.apply(entry.spec(), change);
             requireFeatureLevel(wanted);
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
             return Futures.either(
-                    gateways.whileFree(
+                    gatewayCheck.withGatewayReserved(
                             entry,
                             wanted,
                             deadlineNanos,
-                            () -> call.submit(command).thenCompose(decided -> changed(decided, deadlineNanos))),
+                            () -> call.submit(command).thenCompose(result -> changed(result, deadlineNanos))),
                     CompletableFuture::completedFuture,
-                    problem -> problem.reason() == Reason.POOL_CHANGED && attempts > 1
-                            ? update(change, id, call, attempts - 1, deadlineNanos)
+                    problem -> problem.reason() == Reason.POOL_CHANGED && attemptsLeft > 1
+                            ? update(change, id, call, attemptsLeft - 1, deadlineNanos)
                             : CompletableFuture.failedFuture(problem.exception()));
         });
     }
@@ -249,13 +249,13 @@ public final class PoolService {
         }
     }
 
-    private CompletableFuture<ChangedPool> changed(CommandResult decided, long deadlineNanos) {
-        return open(decided, deadlineNanos).thenApply(view -> new ChangedPool(view, decided.token()));
+    private CompletableFuture<ChangedPool> changed(CommandResult result, long deadlineNanos) {
+        return open(result, deadlineNanos).thenApply(view -> new ChangedPool(view, result.token()));
     }
 
     /** Returns the staleness of the replicas that pools are read from. Query it before reading the pools. */
-    public ReplicaFreshness ages() {
-        return ages;
+    public ReplicaFreshness replicaFreshness() {
+        return replicaFreshness;
     }
 
     /**
@@ -292,12 +292,12 @@ public final class PoolService {
     }
 
     /** Returns the cluster's new allocations per second for each slot of a {@link Timeline}. */
-    public double[] beginsPerSecond() {
+    public double[] allocationsPerSecond() {
         return directory.pace().perSecond();
     }
 
     /** Returns those of the pools that are in the local directory. */
-    public List<PoolView> known(List<String> poolIds) {
+    public List<PoolView> localPools(List<String> poolIds) {
         return poolIds.stream()
                 .map(directory::byId)
                 .filter(Objects::nonNull)
@@ -306,8 +306,8 @@ public final class PoolService {
     }
 
     /** Returns the node id of the leader of the pool's segment, or null if it is unknown. */
-    public @Nullable String owner(PoolEntry pool) {
-        return ages.groups().leader(pool.segment());
+    public @Nullable String leader(PoolEntry pool) {
+        return replicaFreshness.groups().leader(pool.segment());
     }
 
     /**
@@ -315,7 +315,7 @@ public final class PoolService {
      *
      * @param space empty for the default space
      */
-    public Optional<PoolEntry> around(String space, Prefix prefix) {
+    public Optional<PoolEntry> containing(String space, Prefix prefix) {
         return Optional.ofNullable(directory.containing(RequestValidator.space(space), prefix));
     }
 
@@ -378,13 +378,13 @@ public final class PoolService {
                             deadlineNanos,
                             request.ip(),
                             claimant)
-                    .thenApply(done -> new Reserved(
+                    .thenApply(result -> new Reserved(
                             new UnitReader.Reservation(
                                     RequestValidator.unit(
-                                            request.ip(), done.pool().spec()),
+                                            request.ip(), result.pool().spec()),
                                     claimant),
-                            done.outcome().changed(),
-                            done.token()));
+                            result.accepted().changed(),
+                            result.token()));
         });
     }
 
@@ -402,27 +402,29 @@ public final class PoolService {
                         pool -> new Command.Unreserve(pool.instance(), RequestValidator.unit(ip, pool.spec())),
                         deadlineNanos,
                         ip)
-                .thenApply(done -> new Unreserved(done.outcome().changed(), done.token())));
+                .thenApply(result -> new Unreserved(result.accepted().changed(), result.token())));
     }
 
     private PoolView view(PoolEntry entry) {
-        PoolUse use = directory.use(entry.instance());
+        PoolUse usage = directory.use(entry.instance());
         return new PoolView(
                 entry,
-                ages.groups().leader(entry.segment()),
-                lone.nodeOf(entry),
-                use != null ? use : new PoolUse(0, AddressPlan.of(entry.spec()).allocatable(), false),
+                replicaFreshness.groups().leader(entry.segment()),
+                singleReplicaPools.nodeOf(entry),
+                usage != null
+                        ? usage
+                        : new PoolUse(0, AddressPlan.of(entry.spec()).allocatable(), false),
                 directory.forecast(entry.instance()),
                 directory.isFilling(entry),
-                leaving.lastEndMillis(entry.instance()));
+                shrinkLeases.lastEndMillis(entry.instance()));
     }
 
     /** Returns the tracker of the leases that shrinking pools are waiting for. */
-    public ShrinkLeaseTracker leaving() {
-        return leaving;
+    public ShrinkLeaseTracker shrinkLeases() {
+        return shrinkLeases;
     }
 
-    private static Outcome.Accepted accepted(CommandResult decided) {
-        return (Outcome.Accepted) Outcomes.accepted(decided);
+    private static Outcome.Accepted accepted(CommandResult result) {
+        return (Outcome.Accepted) Outcomes.accepted(result);
     }
 }

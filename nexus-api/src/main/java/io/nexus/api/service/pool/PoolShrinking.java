@@ -35,20 +35,20 @@ public final class PoolShrinking {
      * @param pool the catalogue's entry
      * @return false if the part is still in use, or the shrink no longer applies
      */
-    public CompletableFuture<Boolean> end(PoolEntry pool, long deadlineNanos) {
-        CompletableFuture<Void> told = poolResolver.isOpen(pool)
+    public CompletableFuture<Boolean> tryComplete(PoolEntry pool, long deadlineNanos) {
+        CompletableFuture<Void> opened = poolResolver.isOpen(pool)
                 ? CompletableFuture.completedFuture(null)
                 : commands.open(pool, deadlineNanos);
         ShrinkPool command = new ShrinkPool(pool.instance(), pool.revision());
-        return told.thenCompose(open -> router.submit(pool.segment(), ids.next(), command, deadlineNanos))
-                .thenCompose(empty -> empty.outcome() instanceof Outcome.Accepted
-                        ? takeAway(command, deadlineNanos)
+        return opened.thenCompose(open -> router.submit(pool.segment(), ids.next(), command, deadlineNanos))
+                .thenCompose(emptinessCheck -> emptinessCheck.outcome() instanceof Outcome.Accepted
+                        ? shrinkInCatalogue(command, deadlineNanos)
                         : CompletableFuture.completedFuture(false));
     }
 
-    private CompletableFuture<Boolean> takeAway(ShrinkPool command, long deadlineNanos) {
-        return router.submit(META_SEGMENT, ids.next(), command, deadlineNanos).thenCompose(decided -> {
-            PoolEntry shrunk = decided.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
+    private CompletableFuture<Boolean> shrinkInCatalogue(ShrinkPool command, long deadlineNanos) {
+        return router.submit(META_SEGMENT, ids.next(), command, deadlineNanos).thenCompose(result -> {
+            PoolEntry shrunk = result.outcome() instanceof Outcome.Accepted accepted ? accepted.pool() : null;
             if (shrunk == null) {
                 return CompletableFuture.completedFuture(false);
             }

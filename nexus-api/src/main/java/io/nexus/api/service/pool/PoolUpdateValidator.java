@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@code ProblemException} that names the field. Stateless.
  */
 final class PoolUpdateValidator {
-    private static final Set<String> FIELDS = new TreeSet<>(Set.of(
+    private static final Set<String> MUTABLE_FIELDS = new TreeSet<>(Set.of(
             "cidr",
             "range",
             "all_addresses",
@@ -47,106 +47,109 @@ final class PoolUpdateValidator {
      * reconfigures them, so that address becomes an exclusion unless the update sets the exclusions itself. With
      * {@code all_addresses}, the operator states that no BNG uses the first host address.
      */
-    static PoolSpec changed(PoolSpec now, Requests.PoolChange change) {
-        PoolSpec wanted = asAsked(now, change);
-        Prefix before = now.assumedGateway();
-        boolean dropsImpliedGateway = now.gateway() == null && wanted.options().allAddresses();
-        if (before == null
+    static PoolSpec apply(PoolSpec current, Requests.PoolChange change) {
+        PoolSpec wanted = asRequested(current, change);
+        Prefix oldGateway = current.assumedGateway();
+        boolean dropsImpliedGateway =
+                current.gateway() == null && wanted.options().allAddresses();
+        if (oldGateway == null
                 || dropsImpliedGateway
                 || change.fields().contains("exclusions")
-                || !isLeft(before, wanted)) {
+                || !becomesAllocatable(oldGateway, wanted)) {
             return wanted;
         }
-        PoolSpec careful = wanted.excluding(before);
-        PoolRequestValidator.check(careful);
-        return careful;
+        PoolSpec withExclusion = wanted.excluding(oldGateway);
+        PoolRequestValidator.check(withExclusion);
+        return withExclusion;
     }
 
     /** Returns true if the updated pool could allocate the former default gateway. */
-    private static boolean isLeft(Prefix address, PoolSpec wanted) {
+    private static boolean becomesAllocatable(Prefix address, PoolSpec wanted) {
         return !address.equals(wanted.assumedGateway())
                 && wanted.stayingAddresses().overlaps(address)
                 && wanted.exclusions().stream().noneMatch(range -> range.overlaps(address));
     }
 
-    private static PoolSpec asAsked(PoolSpec now, Requests.PoolChange change) {
+    private static PoolSpec asRequested(PoolSpec current, Requests.PoolChange change) {
         for (String field : new TreeSet<>(change.fields())) {
-            if (!FIELDS.contains(field)) {
+            if (!MUTABLE_FIELDS.contains(field)) {
                 throw Problem.field(
                                 field,
                                 "This field cannot be changed. The fields that can are: %s.",
-                                String.join(", ", FIELDS))
+                                String.join(", ", MUTABLE_FIELDS))
                         .exception();
             }
         }
         return PoolRequestValidator.spec(
-                merged(now, change.body(), change.fields()), PoolAddressParser.ofChangedPool(now, change));
+                merged(current, change.body(), change.fields()), PoolAddressParser.ofChangedPool(current, change));
     }
 
     /** Leaves the addresses out: {@link PoolAddressParser} merges those. */
-    private static Requests.NewPool merged(PoolSpec now, Requests.NewPool wanted, Set<String> fields) {
-        Prefix gateway = now.gateway();
+    private static Requests.NewPool merged(PoolSpec current, Requests.NewPool wanted, Set<String> fields) {
+        Prefix gateway = current.gateway();
         return new Requests.NewPool(
-                now.id(),
+                current.id(),
                 "",
-                now.unitLength(),
+                current.unitLength(),
                 fields.contains("gateway") ? wanted.gateway() : gateway == null ? "" : gateway.address(),
                 fields.contains("exclusions")
                         ? wanted.exclusions()
-                        : now.exclusions().stream().map(AddressRange::toString).toList(),
+                        : current.exclusions().stream()
+                                .map(AddressRange::toString)
+                                .toList(),
                 fields.contains("dns")
                         ? wanted.dns()
-                        : now.dns().stream().map(Prefix::address).toList(),
-                now.space(),
-                fields.contains("default_ttl_seconds") ? wanted.defaultTtlSeconds() : now.defaultTtlSeconds(),
-                fields.contains("metadata") ? wanted.metadata() : now.metadata(),
-                terms(now.terms(), wanted.terms(), fields),
-                now.replicas(),
-                options(now, wanted.options(), fields));
+                        : current.dns().stream().map(Prefix::address).toList(),
+                current.space(),
+                fields.contains("default_ttl_seconds") ? wanted.defaultTtlSeconds() : current.defaultTtlSeconds(),
+                fields.contains("metadata") ? wanted.metadata() : current.metadata(),
+                terms(current.terms(), wanted.terms(), fields),
+                current.replicas(),
+                options(current, wanted.options(), fields));
     }
 
-    private static Requests.PoolOptions options(PoolSpec now, Requests.PoolOptions wanted, Set<String> fields) {
-        RadiusAttribute attribute = now.radiusAttribute();
+    private static Requests.PoolOptions options(PoolSpec current, Requests.PoolOptions wanted, Set<String> fields) {
+        RadiusAttribute attribute = current.radiusAttribute();
         String named = attribute == null ? "" : attribute.text();
         return new Requests.PoolOptions(
                 "",
                 fields.contains("all_addresses")
                         ? wanted.allAddresses()
-                        : now.options().allAddresses(),
+                        : current.options().allAddresses(),
                 fields.contains("radius_attribute") ? wanted.radiusAttribute() : named);
     }
 
-    private static Requests.Terms terms(PoolTerms now, Requests.Terms wanted, Collection<String> fields) {
+    private static Requests.Terms terms(PoolTerms current, Requests.Terms wanted, Collection<String> fields) {
         return new Requests.Terms(
-                fields.contains("policy") ? wanted.policy() : now.policy(),
-                fields.contains("hold_policy") ? wanted.holdPolicy() : now.holdPolicy(),
-                either(fields.contains("hold_seconds"), wanted.holdSeconds(), now.holdSeconds()),
-                either(fields.contains("quarantine_seconds"), wanted.quarantineSeconds(), now.quarantineSeconds()),
-                either(fields.contains("decline_seconds"), wanted.declineSeconds(), now.declineSeconds()),
-                either(fields.contains("offer_seconds"), wanted.offerSeconds(), now.offerSeconds()),
-                fields.contains("subscriber_limit") ? wanted.subscriberLimit() : now.subscriberLimit(),
-                either(fields.contains("history_seconds"), wanted.historySeconds(), now.historySeconds()),
-                fields.contains("draining") ? wanted.draining() : now.draining(),
+                fields.contains("policy") ? wanted.policy() : current.policy(),
+                fields.contains("hold_policy") ? wanted.holdPolicy() : current.holdPolicy(),
+                either(fields.contains("hold_seconds"), wanted.holdSeconds(), current.holdSeconds()),
+                either(fields.contains("quarantine_seconds"), wanted.quarantineSeconds(), current.quarantineSeconds()),
+                either(fields.contains("decline_seconds"), wanted.declineSeconds(), current.declineSeconds()),
+                either(fields.contains("offer_seconds"), wanted.offerSeconds(), current.offerSeconds()),
+                fields.contains("subscriber_limit") ? wanted.subscriberLimit() : current.subscriberLimit(),
+                either(fields.contains("history_seconds"), wanted.historySeconds(), current.historySeconds()),
+                fields.contains("draining") ? wanted.draining() : current.draining(),
                 fields.contains("thresholds")
                         ? wanted.thresholds()
-                        : now.thresholds().percents().stream()
+                        : current.thresholds().percents().stream()
                                 .map(Long::valueOf)
                                 .toList(),
                 either(
                         fields.contains("threshold_hysteresis"),
                         wanted.thresholdHysteresis(),
-                        hysteresis(now, wanted, fields)));
+                        hysteresis(current, wanted, fields)));
     }
 
     /** Returns the current hysteresis, reduced if necessary to stay below the lowest new threshold. */
-    private static long hysteresis(PoolTerms now, Requests.Terms wanted, Collection<String> fields) {
-        long before = now.thresholds().hysteresis();
+    private static long hysteresis(PoolTerms current, Requests.Terms wanted, Collection<String> fields) {
+        long existing = current.thresholds().hysteresis();
         return fields.contains("thresholds") && !wanted.thresholds().isEmpty()
-                ? Math.max(0, Math.min(before, Collections.min(wanted.thresholds()) - 1))
-                : before;
+                ? Math.max(0, Math.min(existing, Collections.min(wanted.thresholds()) - 1))
+                : existing;
     }
 
-    private static @Nullable Long either(boolean isWanted, @Nullable Long wanted, long now) {
-        return isWanted ? wanted : Long.valueOf(now);
+    private static @Nullable Long either(boolean isUpdated, @Nullable Long wanted, long current) {
+        return isUpdated ? wanted : Long.valueOf(current);
     }
 }

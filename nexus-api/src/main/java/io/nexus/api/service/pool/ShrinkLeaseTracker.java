@@ -24,43 +24,45 @@ public final class ShrinkLeaseTracker {
     public static final long NEVER = -1;
 
     /** The pause after a scan is at least this multiple of the scan's duration. */
-    private static final int SHARE = 50;
+    private static final int PAUSE_FACTOR = 50;
 
-    private final Map<Integer, Known> pools = new ConcurrentHashMap<>();
+    private final Map<Integer, ScanResult> pools = new ConcurrentHashMap<>();
 
-    private record Known(long lastEndMillis, long againNanos) {}
+    private record ScanResult(long lastEndMillis, long nextScanNanos) {}
 
     /**
      * Returns when the last lease ends unless it is renewed, in Unix milliseconds, or {@link #UNKNOWN} or
      * {@link #NEVER}.
      */
     public long lastEndMillis(int instance) {
-        Known known = pools.get(instance);
-        return known == null ? UNKNOWN : known.lastEndMillis;
+        ScanResult previous = pools.get(instance);
+        return previous == null ? UNKNOWN : previous.lastEndMillis;
     }
 
     /** Forgets all pools except these. */
-    void keep(Collection<Integer> instances) {
+    void retainOnly(Collection<Integer> instances) {
         pools.keySet().retainAll(instances);
     }
 
     /** Scans the removed part, unless the pause after the previous scan has not passed. Blocks on disk. */
-    void look(NodeStore store, PoolEntry pool, long pauseNanos) {
-        long began = System.nanoTime();
-        Known known = pools.get(pool.instance());
-        if (known == null || began - known.againNanos >= 0) {
-            long last = read(store.segment(pool.segment()), pool);
+    void scanIfDue(NodeStore store, PoolEntry pool, long pauseNanos) {
+        long startNanos = System.nanoTime();
+        ScanResult previous = pools.get(pool.instance());
+        if (previous == null || startNanos - previous.nextScanNanos >= 0) {
+            long last = scan(store.segment(pool.segment()), pool);
             long now = System.nanoTime();
-            pools.put(pool.instance(), new Known(last, now + Math.max(pauseNanos, SHARE * (now - began))));
+            pools.put(
+                    pool.instance(),
+                    new ScanResult(last, now + Math.max(pauseNanos, PAUSE_FACTOR * (now - startNanos))));
         }
     }
 
-    private static long read(SegmentStore rows, PoolEntry pool) {
+    private static long scan(SegmentStore rows, PoolEntry pool) {
         Position position = rows.position();
         long clockMillis = position == null ? 0 : position.clockMillis();
         long last = UNKNOWN;
-        for (UnitRange leaving : AddressPlan.of(pool.spec()).unitsNotStaying()) {
-            last = later(last, read(rows, pool.instance(), leaving.first(), leaving.last() + 1, clockMillis));
+        for (UnitRange removed : AddressPlan.of(pool.spec()).unitsNotStaying()) {
+            last = later(last, scan(rows, pool.instance(), removed.first(), removed.last() + 1, clockMillis));
             if (last == NEVER) {
                 break;
             }
@@ -69,7 +71,7 @@ public final class ShrinkLeaseTracker {
     }
 
     /** Scans the units from {@code first}, inclusive, to {@code end}, exclusive. */
-    private static long read(SegmentStore rows, int instance, long first, long end, long clockMillis) {
+    private static long scan(SegmentStore rows, int instance, long first, long end, long clockMillis) {
         long[] last = {UNKNOWN};
         if (first < end) {
             rows.scan(RowKeys.allocationsOf(instance), RowKeys.allocation(instance, first), (key, value) -> {

@@ -20,75 +20,77 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShrinkMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShrinkMonitor.class);
-    private static final long PAUSE_SECONDS = 2;
-    private static final long DEADLINE_SECONDS = 10;
-    private static final long READ_PAUSE_SECONDS = 10;
+    private static final long INTERVAL_SECONDS = 2;
+    private static final long TIMEOUT_SECONDS = 10;
+    private static final long SCAN_INTERVAL_SECONDS = 10;
 
     private final NodeStore store;
     private final PoolDirectory directory;
-    private final RaftGroupView groups;
+    private final RaftGroupView raftGroups;
     private final PoolShrinking shrinking;
-    private final ShrinkLeaseTracker leaving;
+    private final ShrinkLeaseTracker shrinkLeases;
     private final String selfId;
-    private final ScheduledExecutorService thread =
+    private final ScheduledExecutorService scheduler =
             Threads.named("shrink-watch").scheduler();
 
     /**
      * Creates the monitor.
      *
-     * @param leaving receives the lease end times
+     * @param shrinkLeases receives the lease end times
      */
     public ShrinkMonitor(
             NodeStore store,
             PoolDirectory directory,
-            RaftGroupView groups,
+            RaftGroupView raftGroups,
             PoolShrinking shrinking,
-            ShrinkLeaseTracker leaving,
+            ShrinkLeaseTracker shrinkLeases,
             String selfId) {
         this.store = store;
         this.directory = directory;
-        this.groups = groups;
+        this.raftGroups = raftGroups;
         this.shrinking = shrinking;
-        this.leaving = leaving;
+        this.shrinkLeases = shrinkLeases;
         this.selfId = selfId;
     }
 
     public void start() {
         ScheduledFuture<?> unused =
-                thread.scheduleWithFixedDelay(this::look, PAUSE_SECONDS, PAUSE_SECONDS, TimeUnit.SECONDS);
+                scheduler.scheduleWithFixedDelay(this::check, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
-    private void look() {
+    private void check() {
         try {
             List<PoolEntry> pools = directory.all().stream()
                     .filter(pool -> pool.spec().extent().shrinksTo() != null)
                     .toList();
-            leaving.keep(pools.stream().map(PoolEntry::instance).toList());
-            pools.forEach(this::look);
+            shrinkLeases.retainOnly(pools.stream().map(PoolEntry::instance).toList());
+            pools.forEach(this::check);
         } catch (RuntimeException e) {
             LOG.atWarn().setCause(e).log("Failed to check the shrinking pools; the next round will retry");
         }
     }
 
-    private void look(PoolEntry pool) {
-        PoolUse use = directory.use(pool.instance());
-        if (use != null && use.leaving() > 0) {
-            leaving.look(store, pool, TimeUnit.SECONDS.toNanos(READ_PAUSE_SECONDS));
-        } else if (selfId.equals(groups.leader(pool.segment()))) {
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-            CompletableFuture<Boolean> unused = shrinking.end(pool, deadline).whenComplete((done, thrown) -> {
-                if (thrown == null && done) {
-                    LOG.atInfo()
-                            .addKeyValue("pool", pool.spec().id())
-                            .addKeyValue("cidr", pool.spec().stayingText())
-                            .log("Pool shrink completed");
-                }
-            });
+    private void check(PoolEntry pool) {
+        PoolUse usage = directory.use(pool.instance());
+        if (usage != null && usage.leaving() > 0) {
+            shrinkLeases.scanIfDue(store, pool, TimeUnit.SECONDS.toNanos(SCAN_INTERVAL_SECONDS));
+        } else if (selfId.equals(raftGroups.leader(pool.segment()))) {
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+            CompletableFuture<Boolean> unused = shrinking
+                    .tryComplete(pool, deadline)
+                    .whenComplete((done, thrown) -> {
+                        if (thrown == null && done) {
+                            LOG.atInfo()
+                                    .addKeyValue("pool", pool.spec().id())
+                                    .addKeyValue("cidr", pool.spec().stayingText())
+                                    .log("Pool shrink completed");
+                        }
+                    });
         }
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

@@ -20,29 +20,29 @@ import org.jspecify.annotations.Nullable;
 public record SingleReplicaPools(ClusterView cluster, int replication) {
 
     /** Treats a replica count that equals the cluster's replication factor as the default. */
-    Requests.NewPool asCounted(Requests.NewPool asked) {
-        return asked.replicas() > 1 && asked.replicas() == replication ? asked.withDefaultReplicas() : asked;
+    Requests.NewPool normalizeReplicas(Requests.NewPool request) {
+        return request.replicas() > 1 && request.replicas() == replication ? request.withDefaultReplicas() : request;
     }
 
     /**
      * Returns the candidate node ids for {@code CreatePool}: the requested node, or else all nodes that are up.
      *
-     * @param wanted a node name or id; empty for any
+     * @param requestedNode a node name or id; empty for any
      */
-    public List<String> nodes(PoolSpec spec, String wanted) {
+    public List<String> candidateNodes(PoolSpec spec, String requestedNode) {
         if (!spec.isLone()) {
-            if (!wanted.isEmpty()) {
+            if (!requestedNode.isEmpty()) {
                 throw Problem.field("node", "Only a single-replica pool can be placed on a node. Set replicas to 1.")
                         .exception();
             }
             return List.of();
         }
-        return wanted.isEmpty()
+        return requestedNode.isEmpty()
                 ? cluster.plan().nodes().stream()
                         .map(NodeEntry::nodeId)
                         .filter(node -> cluster.liveness(node).state() == State.UP)
                         .toList()
-                : List.of(MembershipService.find(cluster, wanted).nodeId());
+                : List.of(MembershipService.find(cluster, requestedNode).nodeId());
     }
 
     /**
@@ -51,10 +51,10 @@ public record SingleReplicaPools(ClusterView cluster, int replication) {
      */
     @Nullable
     String nodeOf(PoolEntry pool) {
-        ClusterPlan plan = cluster.plan();
-        if (!plan.has(pool.segment()) || !plan.isLone(pool.segment())) {
+        ClusterPlan topology = cluster.plan();
+        if (!topology.has(pool.segment()) || !topology.isLone(pool.segment())) {
             return null;
         }
-        return NodeEntry.nameOf(plan.seats().get(pool.segment()).get(0), plan.nodes());
+        return NodeEntry.nameOf(topology.seats().get(pool.segment()).get(0), topology.nodes());
     }
 }

@@ -24,12 +24,12 @@ public final class UtilizationAlerts implements StorePoolDirectory.CrossingListe
     private static final int FORECASTS_MAX = 100;
 
     private final Meters meters;
-    private final RaftGroupView groups;
+    private final RaftGroupView raftGroups;
     private final String selfId;
 
-    public UtilizationAlerts(Meters meters, RaftGroupView groups, String selfId) {
+    public UtilizationAlerts(Meters meters, RaftGroupView raftGroups, String selfId) {
         this.meters = meters;
-        this.groups = groups;
+        this.raftGroups = raftGroups;
         this.selfId = selfId;
     }
 
@@ -37,9 +37,10 @@ public final class UtilizationAlerts implements StorePoolDirectory.CrossingListe
     public void register(PoolDirectory pools) {
         meters.family(MetricNames.POOL_THRESHOLD, samples -> {
             for (PoolEntry entry : pools.all()) {
-                PoolUse use = pools.use(entry.instance());
-                if (use != null && !entry.spec().terms().thresholds().percents().isEmpty()) {
-                    samples.add(use.crossed() / 100.0, "pool", entry.spec().id());
+                PoolUse usage = pools.use(entry.instance());
+                if (usage != null
+                        && !entry.spec().terms().thresholds().percents().isEmpty()) {
+                    samples.add(usage.crossed() / 100.0, "pool", entry.spec().id());
                 }
             }
         });
@@ -56,19 +57,19 @@ public final class UtilizationAlerts implements StorePoolDirectory.CrossingListe
     }
 
     @Override
-    public void crossed(PoolEntry pool, int from, int to, PoolUse use) {
+    public void crossed(PoolEntry pool, int from, int to, PoolUse usage) {
         String direction = to > from ? "up" : "down";
         meters.counter(MetricNames.POOL_CROSSINGS, "pool", pool.spec().id(), "direction", direction)
                 .inc();
-        if (!selfId.equals(groups.leader(pool.segment()))) {
+        if (!selfId.equals(raftGroups.leader(pool.segment()))) {
             return;
         }
         LOG.atWarn()
                 .addKeyValue("pool", pool.spec().id())
                 .addKeyValue("direction", direction)
                 .addKeyValue("threshold", to > from ? to : from)
-                .addKeyValue("allocated", use.allocated())
-                .addKeyValue("size", use.size())
+                .addKeyValue("allocated", usage.allocated())
+                .addKeyValue("size", usage.size())
                 .log(to > from ? "Pool utilization rose above a threshold" : "Pool utilization fell below a threshold");
     }
 }

@@ -53,13 +53,13 @@ public record ReplicaFreshness(
      */
     public CompletableFuture<ReplicaFreshness> once(
             Requests.Freshness freshness, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
-        return guarded(() -> once(RequestValidator.demand(freshness), isKnown, segments, deadlineNanos));
+        return guarded(() -> once(RequestValidator.consistency(freshness), isKnown, segments, deadlineNanos));
     }
 
     /** The same for what is in the catalogue alone: a write elsewhere is of no consequence there. */
     public CompletableFuture<ReplicaFreshness> catalogueOnce(Requests.Freshness freshness, long deadlineNanos) {
         return guarded(() -> {
-            ReadConsistency demand = RequestValidator.demand(freshness);
+            ReadConsistency demand = RequestValidator.consistency(freshness);
             ConsistencyTokenValidator.requireSegment(demand.token(), cluster.plan());
             return once(demand.in(META_SEGMENT), true, () -> Set.of(META_SEGMENT), deadlineNanos);
         });

@@ -73,7 +73,7 @@ public enum RecordKind {
     }
 
     /** Returns the lower-case name that messages and conflict reports use. */
-    public String word() {
+    public String displayName() {
         return name().toLowerCase(Locale.ROOT);
     }
 

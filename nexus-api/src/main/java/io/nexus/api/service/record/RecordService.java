@@ -37,30 +37,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordService {
     /** The {@code ifMatch} value that matches any version of an existing record. */
-    private static final String ANY = "*";
+    private static final String ANY_VERSION = "*";
     /** The {@code ifMatch} value that matches only if the record does not exist. */
     public static final String NONE = "none";
 
-    private static final long AWAITED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long WRITE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Pattern VERSION =
             Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
 
     private final Records records;
     private final AwaitedWrites awaited;
     private final Executor readers;
-    private final BooleanSupplier serves;
+    private final BooleanSupplier isClusterMember;
 
     /**
      * Creates the service.
      *
      * @param readers runs reads, which may block on disk
-     * @param serves false until this node has joined a cluster, because a write would not be replicated before that
+     * @param isClusterMember false until this node has joined a cluster, because a write would not be replicated before that
      */
-    public RecordService(Records records, Executor readers, BooleanSupplier serves) {
+    public RecordService(Records records, Executor readers, BooleanSupplier isClusterMember) {
         this.records = records;
         this.awaited = new AwaitedWrites(records);
         this.readers = readers;
-        this.serves = serves;
+        this.isClusterMember = isClusterMember;
     }
 
     /**
@@ -98,7 +98,7 @@ public final class RecordService {
         }
 
         /** Returns the error that reports the record as missing. */
-        public Problem absence() {
+        public Problem notFound() {
             return missing(kind, id, asOf);
         }
     }
@@ -137,19 +137,19 @@ public final class RecordService {
      * @param ifMatch the expected version, {@code *} or {@link #NONE}; empty for an unconditional write
      */
     public CompletableFuture<Put> put(
-            RecordKind kind, String id, Map<String, Object> given, String ifMatch, long deadlineNanos) {
+            RecordKind kind, String id, Map<String, Object> rawFields, String ifMatch, long deadlineNanos) {
         return guarded(() -> {
             String key = kind.key(RecordValidator.id(id));
             requireCluster();
-            Map<String, Object> fields = RecordValidator.fields(kind, given);
+            Map<String, Object> fields = RecordValidator.fields(kind, rawFields);
             byte[] value = RecordValidator.encoded(fields);
-            String keptId = Objects.requireNonNull(kind.id(key));
+            String storedId = Objects.requireNonNull(kind.id(key));
             return write(deadlineNanos, new RecordWrite(key, before -> {
-                        match(kind, id, before, ifMatch);
+                        requireVersion(kind, id, before, ifMatch);
                         return value;
                     }))
-                    .thenApply(written ->
-                            new Put(new View(kind, keptId, fields, Version.of(written.revision())), written.created()));
+                    .thenApply(written -> new Put(
+                            new View(kind, storedId, fields, Version.of(written.revision())), written.created()));
         });
     }
 
@@ -163,7 +163,7 @@ public final class RecordService {
                             records.freshness().requireComplete();
                             throw missing(kind, id, ReadPosition.of(records)).exception();
                         }
-                        match(kind, id, before, ifMatch);
+                        requireVersion(kind, id, before, ifMatch);
                         return null;
                     }))
                     .thenApply(written -> Version.of(written.revision()));
@@ -177,11 +177,11 @@ public final class RecordService {
 
     /** Reads a record. Fails with NODE_STARTING if it is missing and the local replica is still incomplete. */
     public CompletableFuture<Read> read(RecordKind kind, String id) {
-        return reading(() -> {
+        return readAsync(() -> {
             ReadPosition asOf = ReadPosition.of(records);
             Revision found = records.get(kind.key(RecordValidator.id(id)));
             if (found == null) {
-                requireAll();
+                requireCompleteReplica();
             }
             return new Read(kind, id, found == null ? null : view(kind, found), asOf, records.nodeId());
         });
@@ -197,16 +197,16 @@ public final class RecordService {
         if (atLeast.isEmpty()) {
             return read(kind, id);
         }
-        return reading(() -> awaited.await(write(kind, id, atLeast), AWAITED_NANOS))
+        return readAsync(() -> awaited.await(write(kind, id, atLeast), WRITE_WAIT_NANOS))
                 .thenCompose(Function.identity())
-                .thenCompose(isHere -> {
-                    if (!isHere) {
+                .thenCompose(hasArrived -> {
+                    if (!hasArrived) {
                         throw Problem.retry(
                                         Reason.STALE_READ,
                                         Duration.ofSeconds(1),
                                         "This node has not received version %s of %s %s yet. Try again, or use another node.",
                                         atLeast,
-                                        kind.word(),
+                                        kind.displayName(),
                                         id)
                                 .exception();
                     }
@@ -232,10 +232,10 @@ public final class RecordService {
      * @param limit 0 for the default
      */
     public CompletableFuture<Page> list(RecordKind kind, String prefix, String after, long limit) {
-        return reading(() -> {
+        return readAsync(() -> {
             int max = RecordValidator.limit(limit);
             String from = after.isEmpty() ? "" : kind.key(after);
-            requireAll();
+            requireCompleteReplica();
             ReadPosition asOf = ReadPosition.of(records);
             List<Revision> found = records.list(kind.key(prefix), from, max + 1);
             List<View> views = found.stream()
@@ -252,7 +252,7 @@ public final class RecordService {
      * @param limit 0 for the default
      */
     public CompletableFuture<List<Overwritten>> conflicts(long limit) {
-        return reading(() -> records.conflicts(RecordValidator.limit(limit)).stream()
+        return readAsync(() -> records.conflicts(RecordValidator.limit(limit)).stream()
                 .map(RecordService::overwritten)
                 .toList());
     }
@@ -272,7 +272,7 @@ public final class RecordService {
     }
 
     private void requireCluster() {
-        if (!serves.getAsBoolean()) {
+        if (!isClusterMember.getAsBoolean()) {
             throw Problem.retry(
                             Reason.NODE_STARTING,
                             Duration.ofSeconds(1),
@@ -282,7 +282,7 @@ public final class RecordService {
     }
 
     /** Throws unless the local replica is complete. Call this before reporting that a record does not exist. */
-    private void requireAll() {
+    private void requireCompleteReplica() {
         requireCluster();
         records.freshness().requireComplete();
     }
@@ -320,9 +320,9 @@ public final class RecordService {
         return new View(kind, id, RecordValues.decode(value), Version.of(revision));
     }
 
-    private void match(RecordKind kind, String id, @Nullable Revision before, String ifMatch) {
+    private void requireVersion(RecordKind kind, String id, @Nullable Revision before, String ifMatch) {
         String version = before == null ? NONE : Version.of(before).text();
-        boolean any = ifMatch.equals(ANY) && before != null;
+        boolean any = ifMatch.equals(ANY_VERSION) && before != null;
         if (before == null && !ifMatch.isEmpty()) {
             records.freshness().requireComplete();
         }
@@ -330,7 +330,7 @@ public final class RecordService {
             throw Problem.of(
                             Reason.VERSION_MISMATCH,
                             "The %s record %s has %s on this node, which does not match the expected version. Read it again.",
-                            kind.word(),
+                            kind.displayName(),
                             id,
                             before == null ? "no version" : "version " + version)
                     .exception();
@@ -342,13 +342,13 @@ public final class RecordService {
         return Problem.of(
                 Reason.NO_SUCH_RECORD,
                 "This node has no %s record %s. Its replica is %s (%s).",
-                kind.word(),
+                kind.displayName(),
                 id,
                 staleness < 0 ? "of unknown age" : "at most " + staleness + " ms old",
                 asOf.position());
     }
 
-    private <T> CompletableFuture<T> reading(Supplier<T> read) {
+    private <T> CompletableFuture<T> readAsync(Supplier<T> read) {
         return guarded(() -> CompletableFuture.supplyAsync(read, readers));
     }
 }

@@ -14,42 +14,42 @@ import org.jspecify.annotations.Nullable;
  * field. Stateless.
  */
 final class RecordValidator {
-    static final int TEXT_MAX = 256;
-    static final int ENTRIES_MAX = 64;
-    static final int NAME_MAX = 64;
-    static final int VALUE_MAX = 1_024;
+    static final int TEXT_CHARS_MAX = 256;
+    static final int MAP_ENTRIES_MAX = 64;
+    static final int MAP_KEY_CHARS_MAX = 64;
+    static final int MAP_VALUE_CHARS_MAX = 1_024;
     /** Keeps the largest page within one message. */
     static final int RECORD_BYTES_MAX = 8 << 10;
 
-    static final int PAGE_MAX = 1_000;
-    static final int PAGE = 100;
+    static final int PAGE_SIZE_MAX = 1_000;
+    static final int PAGE_SIZE_DEFAULT = 100;
 
     private RecordValidator() {}
 
     static String id(String id) {
         String problem = Ids.subscriberProblem(id);
         if (problem != null) {
-            throw wrong("id", "%s", problem);
+            throw invalid("id", "%s", problem);
         }
         return id;
     }
 
     /** Validates the fields, and drops empty texts, empty maps and zeros. */
-    static Map<String, Object> fields(RecordKind kind, Map<String, Object> given) {
-        Map<String, Object> kept = new TreeMap<>();
+    static Map<String, Object> fields(RecordKind kind, Map<String, Object> rawFields) {
+        Map<String, Object> normalized = new TreeMap<>();
         for (RecordField field : kind.fields()) {
-            Object value = given.get(field.name());
+            Object value = rawFields.get(field.name());
             Object checked = value == null ? null : checked(field, value);
             if (checked != null) {
-                kept.put(field.name(), checked);
+                normalized.put(field.name(), checked);
             }
         }
-        return kept;
+        return normalized;
     }
 
     private static @Nullable Object checked(RecordField field, Object value) {
         return switch (field.type()) {
-            case TEXT -> text(field.name(), (String) value, TEXT_MAX);
+            case TEXT -> text(field.name(), (String) value, TEXT_CHARS_MAX);
             case SUBSCRIBER -> subscriber(field.name(), (String) value);
             case MAC -> mac((String) value);
             case COUNT, TIME -> number(field.name(), (Long) value);
@@ -59,16 +59,16 @@ final class RecordValidator {
 
     private static @Nullable String text(String field, String text, int max) {
         if (text.length() > max) {
-            throw wrong(field, "The text has %d characters, but the limit is %d.", text.length(), max);
+            throw invalid(field, "The text has %d characters, but the limit is %d.", text.length(), max);
         }
         if (text.chars().anyMatch(Character::isISOControl)) {
-            throw wrong(field, "The text must not contain control characters.");
+            throw invalid(field, "The text must not contain control characters.");
         }
         return text.isEmpty() ? null : text;
     }
 
     private static @Nullable String subscriber(String field, String id) {
-        String text = text(field, id, TEXT_MAX);
+        String text = text(field, id, TEXT_CHARS_MAX);
         return text == null ? null : Ids.subscriber(text);
     }
 
@@ -78,32 +78,32 @@ final class RecordValidator {
         }
         Parsed<byte[]> parsed = Macs.parse(text);
         if (!parsed.isOk()) {
-            throw wrong("mac", "%s", parsed.problem());
+            throw invalid("mac", "%s", parsed.problem());
         }
         return Macs.format(parsed.get());
     }
 
     private static @Nullable Long number(String field, long number) {
         if (number < 0) {
-            throw wrong(field, "The value must not be negative, but is %d.", number);
+            throw invalid(field, "The value must not be negative, but is %d.", number);
         }
         return number == 0 ? null : number;
     }
 
     private static @Nullable Map<String, String> map(String field, Map<?, ?> entries) {
-        if (entries.size() > ENTRIES_MAX) {
-            throw wrong(field, "The map has %d entries, but the limit is %d.", entries.size(), ENTRIES_MAX);
+        if (entries.size() > MAP_ENTRIES_MAX) {
+            throw invalid(field, "The map has %d entries, but the limit is %d.", entries.size(), MAP_ENTRIES_MAX);
         }
-        Map<String, String> kept = new TreeMap<>();
+        Map<String, String> normalized = new TreeMap<>();
         entries.forEach((name, value) -> {
-            String key = text(field, String.valueOf(name), NAME_MAX);
+            String key = text(field, String.valueOf(name), MAP_KEY_CHARS_MAX);
             if (key == null) {
-                throw wrong(field, "Every entry must have a name.");
+                throw invalid(field, "Every entry must have a name.");
             }
-            String text = text(field, String.valueOf(value), VALUE_MAX);
-            kept.put(key, text == null ? "" : text);
+            String text = text(field, String.valueOf(value), MAP_VALUE_CHARS_MAX);
+            normalized.put(key, text == null ? "" : text);
         });
-        return kept.isEmpty() ? null : kept;
+        return normalized.isEmpty() ? null : normalized;
     }
 
     static byte[] encoded(Map<String, Object> fields) {
@@ -120,13 +120,13 @@ final class RecordValidator {
     }
 
     static int limit(long limit) {
-        if (limit < 0 || limit > PAGE_MAX) {
-            throw wrong("limit", "%d is not between 1 and %d.", limit, PAGE_MAX);
+        if (limit < 0 || limit > PAGE_SIZE_MAX) {
+            throw invalid("limit", "%d is not between 1 and %d.", limit, PAGE_SIZE_MAX);
         }
-        return limit == 0 ? PAGE : (int) limit;
+        return limit == 0 ? PAGE_SIZE_DEFAULT : (int) limit;
     }
 
-    private static RuntimeException wrong(String field, String format, @Nullable Object... args) {
+    private static RuntimeException invalid(String field, String format, @Nullable Object... args) {
         return Problem.field(field, format, args).exception();
     }
 }

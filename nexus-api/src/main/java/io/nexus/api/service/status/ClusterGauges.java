@@ -21,9 +21,9 @@ public final class ClusterGauges {
     public static void register(Meters meters, ClusterService cluster, PoolDirectory pools, NodeStore store) {
         meters.family(MetricNames.POOL_UTILIZATION, samples -> {
             for (PoolEntry entry : pools.all()) {
-                PoolUse use = pools.use(entry.instance());
-                if (use != null && use.size() > 0) {
-                    samples.add(use.utilization(), "pool", entry.spec().id());
+                PoolUse usage = pools.use(entry.instance());
+                if (usage != null && usage.size() > 0) {
+                    samples.add(usage.utilization(), "pool", entry.spec().id());
                 }
             }
         });
@@ -32,12 +32,12 @@ public final class ClusterGauges {
                 MetricNames.CLUSTER_PEER_STATUS,
                 samples -> cluster.nodes()
                         .forEach(node -> samples.add(
-                                shown(node.liveness().state()),
+                                gaugeValue(node.liveness().state()),
                                 "peer",
                                 node.node().name())));
         meters.family(
                 MetricNames.HASHRING_POOLS,
-                samples -> poolsByOwner(cluster).forEach((owner, count) -> samples.add(count, "owner", owner)));
+                samples -> poolsByLeader(cluster).forEach((leader, count) -> samples.add(count, "owner", leader)));
         meters.gauge(MetricNames.READY, () -> cluster.readiness().ready() ? 1 : 0);
         meters.family(
                 MetricNames.BUILD_INFO,
@@ -69,22 +69,22 @@ public final class ClusterGauges {
     }
 
     /** Counts the pools that each node leads, including nodes that lead none. */
-    private static Map<String, Integer> poolsByOwner(ClusterService cluster) {
+    private static Map<String, Integer> poolsByLeader(ClusterService cluster) {
         Map<String, String> names = cluster.nodes().stream()
                 .map(NodeStatus::node)
                 .collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::name, (a, b) -> a));
         Map<String, Integer> counts = new TreeMap<>();
         names.values().forEach(name -> counts.put(name, 0));
         cluster.hashring().segments().stream()
-                .filter(segment -> Objects.nonNull(segment.owner()))
+                .filter(segment -> Objects.nonNull(segment.leader()))
                 .forEach(segment -> counts.merge(
-                        names.getOrDefault(segment.owner(), segment.owner()),
+                        names.getOrDefault(segment.leader(), segment.leader()),
                         segment.pools().size(),
                         Integer::sum));
         return counts;
     }
 
-    private static double shown(State state) {
+    private static double gaugeValue(State state) {
         return switch (state) {
             case UP -> 1;
             case SUSPECT -> 0.5;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Reports this node's view of the cluster to operators and dashboards. Thread-safe; reads only memory. */
 public final class ClusterService {
     /** A replica with more staleness is shown as stale. A healthy feed stays far below this. */
-    private static final long STALE_MILLIS = 10_000;
+    private static final long STALE_AFTER_MILLIS = 10_000;
 
     private final Sources sources;
     private final String version;
@@ -40,11 +40,11 @@ public final class ClusterService {
      */
     public record Sources(
             ClusterView cluster,
-            RaftGroupView groups,
+            RaftGroupView raftGroups,
             NodeStore store,
             PoolDirectory pools,
             Readiness readiness,
-            ReplicaStates copies,
+            ReplicaStates replicas,
             IntPredicate intact) {}
 
     /**
@@ -84,12 +84,12 @@ public final class ClusterService {
             List<SeatMove> moves) {}
 
     public record NodeStatus(
-            NodeEntry node, Liveness liveness, int segmentsLed, int segmentsHosted, NodeStanding standing) {}
+            NodeEntry node, Liveness liveness, int segmentsLed, int segmentsHosted, NodeStanding membershipState) {}
 
     /**
      * The status of one segment's Raft group and local replica.
      *
-     * @param owner the leader's node id; null if unknown
+     * @param leader the leader's node id; null if unknown
      * @param role "owner" (leader), "member" (other voting replica) or "follower" (read replica)
      * @param stalenessMillis -1 if unknown
      * @param condition live, stale, catching-up, installing, suspect, superseded or stopped
@@ -99,7 +99,7 @@ public final class ClusterService {
      */
     public record SegmentStatus(
             int segment,
-            @Nullable String owner,
+            @Nullable String leader,
             List<String> members,
             String role,
             long term,
@@ -132,7 +132,7 @@ public final class ClusterService {
             long arcStart,
             long arcEnd,
             List<String> members,
-            @Nullable String owner,
+            @Nullable String leader,
             List<String> pools) {}
 
     public Readiness readiness() {
@@ -140,51 +140,51 @@ public final class ClusterService {
     }
 
     public Status status() {
-        ClusterPlan plan = sources.cluster().plan();
+        ClusterPlan topology = sources.cluster().plan();
         List<PoolEntry> pools = sources.pools().all();
         return new Status(
                 sources.cluster().selfId(),
-                plan.clusterId(),
+                topology.clusterId(),
                 version,
                 sources.readiness().ready(),
                 sources.readiness().reasons(),
-                plan.nodes().stream().map(node -> node(node, plan)).toList(),
-                plan.groups().mapToObj(segment -> segment(segment, pools)).toList(),
+                topology.nodes().stream().map(node -> node(node, topology)).toList(),
+                topology.groups().mapToObj(segment -> segment(segment, pools)).toList(),
                 (nanoClock.getAsLong() - startNanos) / 1_000_000_000L,
                 sources.readiness().warnings(),
                 sources.cluster().changes().moves());
     }
 
     public List<NodeStatus> nodes() {
-        ClusterPlan plan = sources.cluster().plan();
-        return plan.nodes().stream().map(node -> node(node, plan)).toList();
+        ClusterPlan topology = sources.cluster().plan();
+        return topology.nodes().stream().map(node -> node(node, topology)).toList();
     }
 
     public Hashring hashring() {
-        ClusterPlan plan = sources.cluster().plan();
+        ClusterPlan topology = sources.cluster().plan();
         List<PoolEntry> pools = sources.pools().all();
-        SegmentArcs arcs = new SegmentArcs(plan.segmentCount());
+        SegmentArcs arcs = new SegmentArcs(topology.segmentCount());
         return new Hashring(
-                plan.version(),
-                plan.virtualNodes(),
-                plan.segmentCount(),
-                plan.segments()
+                topology.version(),
+                topology.virtualNodes(),
+                topology.segmentCount(),
+                topology.segments()
                         .mapToObj(segment -> new RingSegment(
                                 segment,
-                                plan.isLone(segment) ? 0 : arcs.start(segment),
-                                plan.isLone(segment) ? 0 : arcs.end(segment),
-                                plan.seats().get(segment),
-                                sources.groups().leader(segment),
+                                topology.isLone(segment) ? 0 : arcs.start(segment),
+                                topology.isLone(segment) ? 0 : arcs.end(segment),
+                                topology.seats().get(segment),
+                                sources.raftGroups().leader(segment),
                                 poolsOf(segment, pools)))
                         .toList());
     }
 
-    private NodeStatus node(NodeEntry node, ClusterPlan plan) {
-        int led = (int) plan.groups()
-                .filter(segment -> Objects.equals(sources.groups().leader(segment), node.nodeId()))
+    private NodeStatus node(NodeEntry node, ClusterPlan topology) {
+        int led = (int) topology.groups()
+                .filter(segment -> Objects.equals(sources.raftGroups().leader(segment), node.nodeId()))
                 .count();
-        int hosted = (int) plan.seats().stream()
-                .filter(seats -> seats.contains(node.nodeId()))
+        int hosted = (int) topology.seats().stream()
+                .filter(replicaNodes -> replicaNodes.contains(node.nodeId()))
                 .count();
         return new NodeStatus(
                 node,
@@ -195,15 +195,15 @@ public final class ClusterService {
     }
 
     private SegmentStatus segment(int segment, List<PoolEntry> pools) {
-        GroupState group = sources.groups().group(segment);
+        GroupState group = sources.raftGroups().group(segment);
         Position position = sources.store().segment(segment).position();
         long staleness = sources.cluster().stalenessMillis(segment);
-        @Nullable FollowState following = sources.copies().state(segment);
+        @Nullable FollowState followState = sources.replicas().state(segment);
         List<String> members =
                 group.members().isEmpty() ? sources.cluster().plan().seats().get(segment) : group.members();
         return new SegmentStatus(
                 segment,
-                sources.groups().leader(segment),
+                sources.raftGroups().leader(segment),
                 members,
                 group.leaderReady() ? "owner" : group.hosted() ? "member" : "follower",
                 group.raftTerm(),
@@ -212,21 +212,21 @@ public final class ClusterService {
                 staleness,
                 position == null ? 0 : position.live(),
                 segment == 0 ? pools.size() : poolsOf(segment, pools).size(),
-                condition(group.condition(), following, sources.intact().test(segment), position != null, staleness),
+                condition(group.condition(), followState, sources.intact().test(segment), position != null, staleness),
                 position == null ? "" : position.digest().hex(),
-                following == null ? null : following.upstream(),
-                sources.copies().lag(segment));
+                followState == null ? null : followState.upstream(),
+                sources.replicas().lag(segment));
     }
 
     private static String condition(
-            Condition group, @Nullable FollowState following, boolean intact, boolean hasRows, long stalenessMillis) {
+            Condition group, @Nullable FollowState followState, boolean intact, boolean hasRows, long stalenessMillis) {
         return switch (group) {
             case STARTING -> "catching-up";
             case INSTALLING -> "installing";
             case STOPPED -> "stopped";
             case LIVE, UNHOSTED -> {
-                if (following != null && !following.intact()) {
-                    yield following.condition();
+                if (followState != null && !followState.intact()) {
+                    yield followState.condition();
                 }
                 if (!intact) {
                     yield "suspect";
@@ -234,10 +234,10 @@ public final class ClusterService {
                 if (!hasRows || stalenessMillis < 0) {
                     yield "catching-up";
                 }
-                if (stalenessMillis > STALE_MILLIS) {
+                if (stalenessMillis > STALE_AFTER_MILLIS) {
                     yield "stale";
                 }
-                yield following == null ? "live" : following.condition();
+                yield followState == null ? "live" : followState.condition();
             }
         };
     }

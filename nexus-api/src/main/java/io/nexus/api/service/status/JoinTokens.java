@@ -11,12 +11,12 @@ import java.util.HexFormat;
  * which so long a token cannot be recovered.
  */
 final class JoinTokens {
-    private static final int BYTES = 16;
+    private static final int TOKEN_BYTES = 16;
 
     private JoinTokens() {}
 
-    static String draw() {
-        byte[] bytes = new byte[BYTES];
+    static String generate() {
+        byte[] bytes = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }

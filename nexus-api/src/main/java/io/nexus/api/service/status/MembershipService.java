@@ -31,8 +31,8 @@ import java.util.concurrent.CompletableFuture;
  * replica placement then acts on it. Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
 public final class MembershipService {
-    private static final Duration TOKEN_LIFE = Duration.ofHours(1);
-    private static final Duration TOKEN_LIFE_MAX = Duration.ofDays(30);
+    private static final Duration TOKEN_TTL_DEFAULT = Duration.ofHours(1);
+    private static final Duration TOKEN_TTL_MAX = Duration.ofDays(30);
 
     private final ClusterView cluster;
     private final CommandRouter router;
@@ -69,7 +69,7 @@ public final class MembershipService {
      *
      * @param token the secret, which is shown only in this response
      */
-    public record Issued(String token, long expiresMillis) {}
+    public record IssuedToken(String token, long expiresMillis) {}
 
     /**
      * The result of a join.
@@ -79,40 +79,40 @@ public final class MembershipService {
     public record Joined(String clusterId, List<String> peers) {}
 
     /** A node with its new membership state. */
-    public record Marked(NodeEntry node, NodeStanding standing) {}
+    public record StateChange(NodeEntry node, NodeStanding state) {}
 
     /**
      * Creates a join token.
      *
      * @param ttlSeconds 0 for one hour
      */
-    public CompletableFuture<Issued> createToken(long ttlSeconds, long deadlineNanos) {
+    public CompletableFuture<IssuedToken> createToken(long ttlSeconds, long deadlineNanos) {
         return createToken(ttlSeconds, Idempotency.NONE, deadlineNanos);
     }
 
-    public CompletableFuture<Issued> createToken(long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
-        Duration life = ttlSeconds == 0 ? TOKEN_LIFE : Duration.ofSeconds(ttlSeconds);
-        if (life.isNegative() || life.compareTo(TOKEN_LIFE_MAX) > 0) {
-            throw Problem.field("ttl_seconds", "%d is not between 1 and %d.", ttlSeconds, TOKEN_LIFE_MAX.toSeconds())
+    public CompletableFuture<IssuedToken> createToken(long ttlSeconds, Idempotency idempotency, long deadlineNanos) {
+        Duration ttl = ttlSeconds == 0 ? TOKEN_TTL_DEFAULT : Duration.ofSeconds(ttlSeconds);
+        if (ttl.isNegative() || ttl.compareTo(TOKEN_TTL_MAX) > 0) {
+            throw Problem.field("ttl_seconds", "%d is not between 1 and %d.", ttlSeconds, TOKEN_TTL_MAX.toSeconds())
                     .exception();
         }
-        String token = JoinTokens.draw();
-        long expires = clock.millis() + life.toMillis();
+        String token = JoinTokens.generate();
+        long expires = clock.millis() + ttl.toMillis();
         String hash = JoinTokens.hash(token);
         return catalogue
                 .call("create token", "", idempotency, deadlineNanos, hash)
                 .submit(new IssueToken(hash, expires))
-                .thenApply(decided -> {
+                .thenApply(result -> {
                     // A retry has generated another token, and the cluster cannot show the first one again.
-                    if (decided.outcome() instanceof Outcome.Rejected rejected
+                    if (result.outcome() instanceof Outcome.Rejected rejected
                             && rejected.reason() == Reason.REQUEST_ID_REUSED) {
                         throw Problem.of(
                                         Reason.REQUEST_ID_REUSED,
                                         "An earlier attempt of this request created a token, which cannot be shown again and expires unused. Send a new request.")
                                 .exception();
                     }
-                    Outcomes.accepted(decided);
-                    return new Issued(token, expires);
+                    Outcomes.accepted(result);
+                    return new IssuedToken(token, expires);
                 });
     }
 
@@ -120,28 +120,28 @@ public final class MembershipService {
      * Admits a new node if its token is valid and its configuration matches the cluster.
      *
      * @param settings the immutable settings in the new node's configuration
-     * @param members the replication factor in that configuration
+     * @param nodeReplication the replication factor in that configuration
      * @param supportedLevel the highest feature level of the new node's build
      */
     public CompletableFuture<Joined> join(
             NodeEntry node,
             String token,
             ImmutableSettings settings,
-            int members,
+            int nodeReplication,
             int supportedLevel,
             long deadlineNanos) {
-        ClusterPlan plan = cluster.plan();
-        if (supportedLevel < plan.featureLevel()) {
+        ClusterPlan topology = cluster.plan();
+        if (supportedLevel < topology.featureLevel()) {
             throw Problem.of(
                             Reason.MEMBERSHIP_REFUSED,
                             "Node %s supports only feature level %d, but the cluster is at level %d. Upgrade the node first.",
                             node.name(),
                             supportedLevel,
-                            plan.featureLevel())
+                            topology.featureLevel())
                     .exception();
         }
         for (ImmutableSettings.Difference difference :
-                ImmutableSettings.of(plan).differences(settings)) {
+                ImmutableSettings.of(topology).differences(settings)) {
             throw Problem.field(
                             "settings",
                             "%s is %s in this cluster but %s on the new node. Configure the same value on the new node.",
@@ -150,34 +150,34 @@ public final class MembershipService {
                             difference.other())
                     .exception();
         }
-        if (members != replication) {
+        if (nodeReplication != replication) {
             throw Problem.field(
                             "replication",
                             "hashring.replication is %d in this cluster but %d on the new node. Configure the same"
                                     + " value on the new node.",
                             replication,
-                            members)
+                            nodeReplication)
                     .exception();
         }
-        refuseWhileMoving(plan);
-        refuseUnreachable(plan, node);
-        return decide(new AdmitNode(node, JoinTokens.hash(token)), deadlineNanos)
+        rejectDuringAddressChange(topology);
+        rejectUnreachable(topology, node);
+        return submit(new AdmitNode(node, JoinTokens.hash(token)), deadlineNanos)
                 .thenApply(done -> new Joined(
-                        plan.clusterId(),
-                        plan.nodes().stream().map(NodeEntry::peerAddr).toList()));
+                        topology.clusterId(),
+                        topology.nodes().stream().map(NodeEntry::peerAddr).toList()));
     }
 
     /** The new node would dial this one at the recorded address and wait there forever. */
-    private void refuseWhileMoving(ClusterPlan plan) {
-        NodeEntry recorded = plan.node(self.nodeId()).orElse(self);
+    private void rejectDuringAddressChange(ClusterPlan topology) {
+        NodeEntry recorded = topology.node(self.nodeId()).orElse(self);
         if (recorded.hasSameInternalAddresses(self)) {
             return;
         }
-        if (plan.featureLevel() < FeatureLevel.LEVEL_1) {
+        if (topology.featureLevel() < FeatureLevel.LEVEL_1) {
             throw Problem.upgradeRequired(
                             "Joining node " + recorded.name() + " at its new address",
                             FeatureLevel.LEVEL_1,
-                            plan.featureLevel())
+                            topology.featureLevel())
                     .exception();
         }
         throw Problem.retry(
@@ -189,8 +189,8 @@ public final class MembershipService {
     }
 
     /** A node without peers in its configuration advertises 127.0.0.1 by default. */
-    private static void refuseUnreachable(ClusterPlan plan, NodeEntry node) {
-        for (NodeEntry other : plan.nodes()) {
+    private static void rejectUnreachable(ClusterPlan topology, NodeEntry node) {
+        for (NodeEntry other : topology.nodes()) {
             if (node.onLoopback() && !other.onLoopback()) {
                 throw Problem.field(
                                 "raft_addr",
@@ -210,37 +210,39 @@ public final class MembershipService {
         }
     }
 
-    public CompletableFuture<Marked> drain(String node, boolean undo, long deadlineNanos) {
+    public CompletableFuture<StateChange> drain(String node, boolean undo, long deadlineNanos) {
         return drain(node, undo, Idempotency.NONE, deadlineNanos);
     }
 
-    public CompletableFuture<Marked> drain(String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<StateChange> drain(
+            String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
         NodeEntry entry = find(node);
         CatalogueCalls.Call call = catalogue.call("drain", node, idempotency, deadlineNanos, entry.nodeId(), undo);
         return undo
-                ? mark(call, entry, NodeStanding.DRAINING, NodeStanding.ACTIVE)
-                : mark(call, entry, NodeStanding.ACTIVE, NodeStanding.DRAINING);
+                ? changeState(call, entry, NodeStanding.DRAINING, NodeStanding.ACTIVE)
+                : changeState(call, entry, NodeStanding.ACTIVE, NodeStanding.DRAINING);
     }
 
-    public CompletableFuture<Marked> leave(String node, boolean undo, long deadlineNanos) {
+    public CompletableFuture<StateChange> leave(String node, boolean undo, long deadlineNanos) {
         return leave(node, undo, Idempotency.NONE, deadlineNanos);
     }
 
-    public CompletableFuture<Marked> leave(String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<StateChange> leave(
+            String node, boolean undo, Idempotency idempotency, long deadlineNanos) {
         NodeEntry entry = find(node);
-        NodeStanding now = cluster.changes().standing(entry.nodeId());
+        NodeStanding current = cluster.changes().standing(entry.nodeId());
         CatalogueCalls.Call call = catalogue.call("leave", node, idempotency, deadlineNanos, entry.nodeId(), undo);
         return undo
-                ? mark(call, entry, NodeStanding.LEAVING, NodeStanding.ACTIVE)
-                : mark(call, entry, now, NodeStanding.LEAVING);
+                ? changeState(call, entry, NodeStanding.LEAVING, NodeStanding.ACTIVE)
+                : changeState(call, entry, current, NodeStanding.LEAVING);
     }
 
     /** Removes a dead node. Fails while this node sees it as up. */
-    public CompletableFuture<Marked> remove(String node, long deadlineNanos) {
+    public CompletableFuture<StateChange> remove(String node, long deadlineNanos) {
         return remove(node, Idempotency.NONE, deadlineNanos);
     }
 
-    public CompletableFuture<Marked> remove(String node, Idempotency idempotency, long deadlineNanos) {
+    public CompletableFuture<StateChange> remove(String node, Idempotency idempotency, long deadlineNanos) {
         NodeEntry entry = find(node);
         if (cluster.liveness(entry.nodeId()).state() == State.UP) {
             throw Problem.of(
@@ -249,19 +251,19 @@ public final class MembershipService {
                             entry.name())
                     .exception();
         }
-        NodeStanding now = cluster.changes().standing(entry.nodeId());
-        return mark(
+        NodeStanding current = cluster.changes().standing(entry.nodeId());
+        return changeState(
                 catalogue.call("remove", node, idempotency, deadlineNanos, entry.nodeId()),
                 entry,
-                now,
+                current,
                 NodeStanding.REMOVED);
     }
 
-    private static CompletableFuture<Marked> mark(
+    private static CompletableFuture<StateChange> changeState(
             CatalogueCalls.Call call, NodeEntry entry, NodeStanding expected, NodeStanding wanted) {
         return call.submit(new MarkNode(entry.nodeId(), expected, wanted))
                 .thenApply(Outcomes::accepted)
-                .thenApply(done -> new Marked(entry, wanted));
+                .thenApply(done -> new StateChange(entry, wanted));
     }
 
     private NodeEntry find(String node) {
@@ -292,12 +294,12 @@ public final class MembershipService {
                         .exception());
     }
 
-    private CompletableFuture<Outcome.Accepted> decide(RosterCommand command, long deadlineNanos) {
-        return router.submit(META_SEGMENT, ids.next(), command, deadlineNanos).thenApply(decided -> {
-            if (decided.outcome() instanceof Outcome.Rejected rejected) {
+    private CompletableFuture<Outcome.Accepted> submit(RosterCommand command, long deadlineNanos) {
+        return router.submit(META_SEGMENT, ids.next(), command, deadlineNanos).thenApply(result -> {
+            if (result.outcome() instanceof Outcome.Rejected rejected) {
                 throw Outcomes.problem(rejected);
             }
-            return (Outcome.Accepted) decided.outcome();
+            return (Outcome.Accepted) result.outcome();
         });
     }
 }

@@ -70,30 +70,30 @@ public final class UpgradeService {
     }
 
     /** The warning for {@code nexus status} while an upgrade is not finalized. */
-    public static Optional<String> warning(ClusterPlan plan) {
-        return plan.featureLevel() >= FeatureLevel.HIGHEST
+    public static Optional<String> warning(ClusterPlan topology) {
+        return topology.featureLevel() >= FeatureLevel.HIGHEST
                 ? Optional.empty()
-                : Optional.of("The upgrade is not finalized: the cluster is at feature level " + plan.featureLevel()
+                : Optional.of("The upgrade is not finalized: the cluster is at feature level " + topology.featureLevel()
                         + " and this node supports level " + FeatureLevel.HIGHEST
                         + ". Run `nexus upgrade finalize` when every node is upgraded.");
     }
 
     public CompletableFuture<Status> status() {
-        ClusterPlan plan = cluster.plan();
-        if (plan.clusterId().isEmpty()) {
+        ClusterPlan topology = cluster.plan();
+        if (topology.clusterId().isEmpty()) {
             throw Problem.retry(
                             Reason.NODE_STARTING,
                             Duration.ofSeconds(1),
                             "This node has not joined a cluster yet. Run `nexus status` for details.")
                     .exception();
         }
-        List<CompletableFuture<Report>> reports = plan.nodes().stream()
+        List<CompletableFuture<Report>> reports = topology.nodes().stream()
                 .filter(node -> cluster.changes().standing(node.nodeId()) != NodeStanding.REMOVED)
                 .map(probe)
                 .toList();
         return CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> new Status(
-                        plan.featureLevel(),
+                        topology.featureLevel(),
                         reports.stream().map(CompletableFuture::join).toList()));
     }
 
@@ -118,11 +118,11 @@ public final class UpgradeService {
                 status.nodes().stream().map(report -> report.node().nodeId()).toList();
         return router.submit(
                         META_SEGMENT, ids.next(), new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed), deadlineNanos)
-                .thenApply(decided -> {
-                    if (decided.outcome() instanceof Outcome.Rejected rejected) {
+                .thenApply(result -> {
+                    if (result.outcome() instanceof Outcome.Rejected rejected) {
                         throw Outcomes.problem(rejected);
                     }
-                    return ((Outcome.Accepted) decided.outcome()).changed();
+                    return ((Outcome.Accepted) result.outcome()).changed();
                 });
     }
 }

@@ -34,43 +34,43 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
     @Override
     public void allocate(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(observer, () -> allocations.allocate(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(observer, () -> allocations.allocate(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void offer(AllocateRequest request, StreamObserver<AllocateResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(observer, () -> allocations.offer(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(observer, () -> allocations.offer(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void confirm(ConfirmRequest request, StreamObserver<RenewResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(observer, () -> allocations.confirm(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(observer, () -> allocations.confirm(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void decline(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(observer, () -> allocations.decline(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(observer, () -> allocations.decline(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void release(ReleaseRequest request, StreamObserver<ReleaseResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(observer, () -> allocations.release(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(observer, () -> allocations.release(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void renew(RenewRequest request, StreamObserver<RenewResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(observer, () -> allocations.renew(request, deadline), ProtoMapper::response);
+        UnaryCalls.respond(observer, () -> allocations.renew(request, deadline), ProtoMapper::response);
     }
 
     @Override
     public void releaseAll(ReleaseAllRequest request, StreamObserver<ReleaseResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> allocations.releaseAll(
                         request.getSubscriberId(),
@@ -83,7 +83,7 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
     @Override
     public void renewAll(RenewAllRequest request, StreamObserver<RenewAllResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> allocations.renewAll(
                         request.getSubscriberId(),
@@ -104,7 +104,7 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
     public void lookupBySubscriber(LookupRequest request, StreamObserver<LookupResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
         String pool = orNull(request.getPoolId());
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> lookups.bySubscriber(
                         request.getSubscriberId(), pool, ProtoMapper.freshness(request.getConsistency()), deadline),
@@ -114,7 +114,7 @@ public final class AllocationEndpoint extends AllocationServiceGrpc.AllocationSe
     @Override
     public void lookupByIP(LookupByIPRequest request, StreamObserver<LookupResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> lookups.byAddress(
                         request.getIp(), request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline),

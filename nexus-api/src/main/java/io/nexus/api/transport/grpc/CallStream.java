@@ -26,168 +26,174 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallStream implements StreamObserver<CallBatch> {
     /** A reply has about 200 bytes, so a batch stays below a client's default message size limit. */
-    private static final int REPLIES_MAX = 256;
+    private static final int REPLIES_PER_BATCH_MAX = 256;
 
-    private static final int LOOKUPS_IN_TASK = 32;
+    private static final int LOOKUPS_PER_TASK = 32;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final ServerCallStreamObserver<ReplyBatch> out;
     private final StreamedCalls calls;
-    private final StreamEndpoint.Means means;
-    private final Runnable ended;
+    private final StreamEndpoint.Shared shared;
+    private final Runnable onClosed;
 
     private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
     /** The number of calls that were read and whose replies have not been sent. */
-    private final AtomicInteger open = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
 
-    private final CoalescingTask writing;
+    private final CoalescingTask writeTask;
     /** True while the next message has not been requested because too many calls are in flight. */
-    private volatile boolean pausing;
+    private volatile boolean readPaused;
 
-    private volatile boolean noMore;
-    private volatile @Nullable Problem end;
+    private volatile boolean inputClosed;
+    private volatile @Nullable Problem closeReason;
     private volatile boolean cancelled;
     /** Confined to the writer task. */
-    private boolean over;
+    private boolean finished;
 
     CallStream(
-            ServerCallStreamObserver<ReplyBatch> out, StreamedCalls calls, StreamEndpoint.Means means, Runnable ended) {
+            ServerCallStreamObserver<ReplyBatch> out,
+            StreamedCalls calls,
+            StreamEndpoint.Shared shared,
+            Runnable onClosed) {
         this.out = out;
         this.calls = calls;
-        this.means = means;
-        this.ended = ended;
-        this.writing = new CoalescingTask(means.writer(), this::write, () -> {}); // rejected only at shutdown
+        this.shared = shared;
+        this.onClosed = onClosed;
+        this.writeTask = new CoalescingTask(shared.writer(), this::write, () -> {}); // rejected only at shutdown
         out.disableAutoRequest();
-        out.setOnReadyHandler(writing::wake);
+        out.setOnReadyHandler(writeTask::wake);
         out.setOnCancelHandler(this::cancel);
     }
 
     /** Requests the first message. */
-    void begin() {
+    void start() {
         out.request(1);
     }
 
-    int open() {
-        return open.get();
+    int inFlight() {
+        return inFlight.get();
     }
 
     @Override
     public void onNext(CallBatch batch) {
         int count = batch.getCallsCount();
-        if (count == 0 || count > means.limits().callsInMessage()) {
-            end(Problem.field(
+        if (count == 0 || count > shared.limits().callsPerMessage()) {
+            closeWith(Problem.field(
                     "calls",
                     "The message has %d calls, but must have 1 to %d.",
                     count,
-                    means.limits().callsInMessage()));
+                    shared.limits().callsPerMessage()));
             return;
         }
-        open.addAndGet(count);
+        inFlight.addAndGet(count);
         long now = System.nanoTime();
         List<Call> lookups = new ArrayList<>();
         for (Call call : batch.getCallsList()) {
             if (StreamedCalls.isLookup(call)) {
                 lookups.add(call);
             } else {
-                make(call, now);
+                execute(call, now);
             }
         }
-        for (int i = 0; i < lookups.size(); i += LOOKUPS_IN_TASK) {
-            lookUp(lookups.subList(i, Math.min(lookups.size(), i + LOOKUPS_IN_TASK)), now);
+        for (int i = 0; i < lookups.size(); i += LOOKUPS_PER_TASK) {
+            lookUp(lookups.subList(i, Math.min(lookups.size(), i + LOOKUPS_PER_TASK)), now);
         }
-        if (open.get() < means.limits().open()) {
+        if (inFlight.get() < shared.limits().callsInFlight()) {
             out.request(1);
         } else {
-            pausing = true;
-            writing.wake(); // the writer may have drained the replies before the flag was set
+            readPaused = true;
+            writeTask.wake(); // the writer may have drained the replies before the flag was set
         }
     }
 
     /** Runs several lookups in one task, because a thread handoff costs more than a lookup. */
     private void lookUp(List<Call> lookups, long arrivedNanos) {
         try {
-            means.lookups().execute(() -> lookups.forEach(call -> make(call, arrivedNanos)));
+            shared.lookups().execute(() -> lookups.forEach(call -> execute(call, arrivedNanos)));
         } catch (ProblemException e) {
-            lookups.forEach(call ->
-                    replied(StreamedCalls.error(e.problem()).setId(call.getId()).build()));
+            lookups.forEach(call -> enqueueReply(
+                    StreamedCalls.error(e.problem()).setId(call.getId()).build()));
         }
     }
 
-    private void make(Call call, long arrivedNanos) {
+    private void execute(Call call, long arrivedNanos) {
         long millis = call.getTimeoutMs() & 0xffff_ffffL;
         long nanos = millis == 0
-                ? means.limits().defaultTimeout().toNanos()
-                : Math.min(millis * NANOS_PER_MILLI, means.limits().maxTimeout().toNanos());
-        var unused = calls.reply(call, arrivedNanos + nanos).thenAccept(this::replied);
+                ? shared.limits().defaultTimeout().toNanos()
+                : Math.min(
+                        millis * NANOS_PER_MILLI, shared.limits().maxTimeout().toNanos());
+        var unused = calls.reply(call, arrivedNanos + nanos).thenAccept(this::enqueueReply);
     }
 
-    private void replied(Reply reply) {
-        means.meters().replied(reply);
+    private void enqueueReply(Reply reply) {
+        shared.meters().countReply(reply);
         replies.add(reply);
-        writing.wake();
+        writeTask.wake();
     }
 
     /** Handles the client's half-close. The calls already read still get their replies. */
     @Override
     public void onCompleted() {
-        noMore = true;
-        writing.wake();
+        inputClosed = true;
+        writeTask.wake();
     }
 
     @Override
-    public void onError(Throwable gone) {
+    public void onError(Throwable cause) {
         cancel();
     }
 
     private void cancel() {
         cancelled = true;
-        ended.run();
-        writing.wake();
+        onClosed.run();
+        writeTask.wake();
     }
 
     /** Stops reading at node shutdown. The calls already read still get their replies. */
-    void stop(Problem why) {
-        end(why);
+    void stop(Problem problem) {
+        closeWith(problem);
     }
 
-    private void end(Problem why) {
-        end = why;
-        noMore = true;
-        writing.wake();
+    private void closeWith(Problem problem) {
+        closeReason = problem;
+        inputClosed = true;
+        writeTask.wake();
     }
 
     /* Writer task */
 
     private void write() {
-        while (!over && !cancelled && out.isReady() && !replies.isEmpty()) {
+        while (!finished && !cancelled && out.isReady() && !replies.isEmpty()) {
             ReplyBatch.Builder batch = ReplyBatch.newBuilder();
             for (Reply next = replies.poll(); next != null; next = replies.poll()) {
                 batch.addReplies(next);
-                if (batch.getRepliesCount() == REPLIES_MAX) {
+                if (batch.getRepliesCount() == REPLIES_PER_BATCH_MAX) {
                     break;
                 }
             }
             out.onNext(batch.build());
-            open.addAndGet(-batch.getRepliesCount());
+            inFlight.addAndGet(-batch.getRepliesCount());
         }
         if (cancelled) {
             replies.clear();
-        } else if (noMore && !over && open.get() == 0) {
+        } else if (inputClosed && !finished && inFlight.get() == 0) {
             finish();
-        } else if (pausing && !noMore && open.get() < means.limits().open()) {
-            pausing = false;
+        } else if (readPaused
+                && !inputClosed
+                && inFlight.get() < shared.limits().callsInFlight()) {
+            readPaused = false;
             out.request(1);
         }
     }
 
     private void finish() {
-        over = true;
-        Problem why = end;
-        if (why == null) {
+        finished = true;
+        Problem problem = closeReason;
+        if (problem == null) {
             out.onCompleted();
         } else {
-            out.onError(GrpcErrors.of(why));
+            out.onError(GrpcErrors.of(problem));
         }
-        ended.run();
+        onClosed.run();
     }
 }

@@ -7,7 +7,7 @@ import io.nexus.api.mapping.ClusterMapper;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.service.status.MembershipService;
-import io.nexus.api.service.status.MembershipService.Marked;
+import io.nexus.api.service.status.MembershipService.StateChange;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.CreateJoinTokenRequest;
 import io.nexus.api.v1.CreateJoinTokenResponse;
@@ -38,7 +38,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     @Override
     public void join(JoinRequest request, StreamObserver<JoinResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> membership.join(
                         entry(request),
@@ -87,7 +87,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     @Override
     public void createJoinToken(CreateJoinTokenRequest request, StreamObserver<CreateJoinTokenResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> membership.createToken(
                         request.getTtlSeconds(),
@@ -102,7 +102,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     @Override
     public void drainNode(DrainNodeRequest request, StreamObserver<NodeChange> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> membership.drain(
                         request.getNode(),
@@ -115,7 +115,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     @Override
     public void leaveNode(LeaveNodeRequest request, StreamObserver<NodeChange> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> membership.leave(
                         request.getNode(),
@@ -128,28 +128,30 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<NodeChange> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> membership.remove(
                         request.getNode(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),
                 ClusterEndpoint::change);
     }
 
-    private static NodeChange change(Marked marked) {
+    private static NodeChange change(StateChange stateChange) {
         return NodeChange.newBuilder()
-                .setNodeId(marked.node().nodeId())
-                .setName(marked.node().name())
-                .setStanding(marked.standing().name())
+                .setNodeId(stateChange.node().nodeId())
+                .setName(stateChange.node().name())
+                .setStanding(stateChange.state().name())
                 .build();
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-        Calls.answer(observer, () -> CompletableFuture.completedFuture(cluster.status()), ClusterMapper::response);
+        UnaryCalls.respond(
+                observer, () -> CompletableFuture.completedFuture(cluster.status()), ClusterMapper::response);
     }
 
     @Override
     public void getHashring(HashringRequest request, StreamObserver<HashringResponse> observer) {
-        Calls.answer(observer, () -> CompletableFuture.completedFuture(cluster.hashring()), ClusterMapper::response);
+        UnaryCalls.respond(
+                observer, () -> CompletableFuture.completedFuture(cluster.hashring()), ClusterMapper::response);
     }
 }

@@ -20,9 +20,9 @@ public final class DeadlineInterceptor implements ServerInterceptor {
     private final long maxNanos;
     private final Meters meters;
 
-    public DeadlineInterceptor(Duration byDefault, Duration max, Meters meters) {
-        this.defaultNanos = byDefault.toNanos();
-        this.maxNanos = max.toNanos();
+    public DeadlineInterceptor(Duration defaultTimeout, Duration maxTimeout, Meters meters) {
+        this.defaultNanos = defaultTimeout.toNanos();
+        this.maxNanos = maxTimeout.toNanos();
         this.meters = meters;
     }
 
@@ -38,13 +38,15 @@ public final class DeadlineInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        Deadline given = Context.current().getDeadline();
+        Deadline clientDeadline = Context.current().getDeadline();
         // Streaming calls such as a watch normally have no deadline, so they are not counted.
-        if (given == null && call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+        if (clientDeadline == null && call.getMethodDescriptor().getType().serverSendsOneMessage()) {
             meters.counter(MetricNames.DEADLINE_DEFAULTED).inc();
         }
-        long left = given == null ? defaultNanos : Math.min(maxNanos, given.timeRemaining(TimeUnit.NANOSECONDS));
-        Context context = Context.current().withValue(DEADLINE_NANOS, System.nanoTime() + left);
+        long remainingNanos = clientDeadline == null
+                ? defaultNanos
+                : Math.min(maxNanos, clientDeadline.timeRemaining(TimeUnit.NANOSECONDS));
+        Context context = Context.current().withValue(DEADLINE_NANOS, System.nanoTime() + remainingNanos);
         return Contexts.interceptCall(context, call, headers, next);
     }
 }

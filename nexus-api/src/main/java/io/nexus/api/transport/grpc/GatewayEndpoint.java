@@ -9,18 +9,18 @@ import io.nexus.api.v1.ReleaseGatewayResponse;
 
 /** Serves {@code nexus.v1.GatewayService}, which releases the allocations of a BNG. */
 public final class GatewayEndpoint extends GatewayServiceGrpc.GatewayServiceImplBase {
-    private final BngReleaseService gateways;
+    private final BngReleaseService bngReleases;
 
-    public GatewayEndpoint(BngReleaseService gateways) {
-        this.gateways = gateways;
+    public GatewayEndpoint(BngReleaseService bngReleases) {
+        this.bngReleases = bngReleases;
     }
 
     @Override
     public void releaseGateway(ReleaseGatewayRequest request, StreamObserver<ReleaseGatewayResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
-                () -> gateways.release(
+                () -> bngReleases.release(
                         request.getGatewayId(),
                         request.getPoolId(),
                         request.getRequestId(),

@@ -19,7 +19,7 @@ import io.nexus.api.v1.UpdateGroupRequest;
 
 /** Serves {@code nexus.v1.GroupService}, which manages pool groups. */
 public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
-    private static final int ANY = -1;
+    private static final int ANY_REVISION = -1;
 
     private final PoolGroupService groups;
     private final PoolService pools;
@@ -32,7 +32,7 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
     @Override
     public void createGroup(CreateGroupRequest request, StreamObserver<Group> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> groups.create(
                         request.getId(),
@@ -45,15 +45,15 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
     @Override
     public void getGroup(GetGroupRequest request, StreamObserver<Group> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> groups.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
-                seen -> {
-                    GroupView group = seen.groups().get(0);
+                listing -> {
+                    GroupView group = listing.groups().get(0);
                     return CatalogueMapper.group(
-                                    group, pools.known(group.entry().pools()))
+                                    group, pools.localPools(group.entry().pools()))
                             .toBuilder()
-                            .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
+                            .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                             .build();
                 });
     }
@@ -61,22 +61,22 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> groups.list(ProtoMapper.freshness(request.getConsistency()), deadline),
-                seen -> ListGroupsResponse.newBuilder()
-                        .addAllGroups(seen.groups().stream()
+                listing -> ListGroupsResponse.newBuilder()
+                        .addAllGroups(listing.groups().stream()
                                 .map(CatalogueMapper::group)
                                 .toList())
-                        .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
+                        .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                         .build());
     }
 
     @Override
     public void updateGroup(UpdateGroupRequest request, StreamObserver<Group> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        int revision = request.hasIfRevision() ? request.getIfRevision() : ANY;
-        Calls.answer(
+        int revision = request.hasIfRevision() ? request.getIfRevision() : ANY_REVISION;
+        UnaryCalls.respond(
                 observer,
                 () -> groups.update(
                         request.getId(),
@@ -90,7 +90,7 @@ public final class GroupEndpoint extends GroupServiceGrpc.GroupServiceImplBase {
     @Override
     public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> groups.delete(
                         request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),

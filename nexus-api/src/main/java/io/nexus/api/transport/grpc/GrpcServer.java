@@ -18,24 +18,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The gRPC server of the public API. Calls run on the event loop, because the services never block. Health is SERVING
- * from {@link #serving} until {@link #drain}, with or without a quorum, because lookups need none.
+ * from {@link #markServing} until {@link #drain}, with or without a quorum, because lookups need none.
  */
 public final class GrpcServer implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 64 << 10;
     private static final int METADATA_BYTES_MAX = 8 << 10;
-    private static final long HANDSHAKE_SECONDS = 5;
+    private static final long HANDSHAKE_TIMEOUT_SECONDS = 5;
     private static final long KEEPALIVE_PERMIT_SECONDS = 30;
     private static final long KEEPALIVE_SECONDS = 60;
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 10;
-    private static final long IDLE_MINUTES = 5;
+    private static final long IDLE_TIMEOUT_MINUTES = 5;
     /**
      * A connection may cancel this multiple of its concurrent call limit per window, so that a burst of timeouts is not
      * treated as a rapid-reset attack.
      */
-    private static final int RESETS_OF_ALL_CALLS = 10;
+    private static final int RESETS_PER_CALL_SLOT = 10;
 
     private static final int RESETS_WINDOW_SECONDS = 10;
-    private static final long STOP_SECONDS = 5;
+    private static final long STOP_TIMEOUT_SECONDS = 5;
 
     private final Settings settings;
     private final List<BindableService> services;
@@ -66,14 +66,14 @@ public final class GrpcServer implements AutoCloseable {
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(settings.callsPerConnection())
-                .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
+                .handshakeTimeout(HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(KEEPALIVE_PERMIT_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(false)
                 // Keepalives close the idle streams of a client that has become unreachable.
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
-                .maxRstFramesPerWindow(RESETS_OF_ALL_CALLS * settings.callsPerConnection(), RESETS_WINDOW_SECONDS)
+                .maxConnectionIdle(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)
+                .maxRstFramesPerWindow(RESETS_PER_CALL_SLOT * settings.callsPerConnection(), RESETS_WINDOW_SECONDS)
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
@@ -82,16 +82,16 @@ public final class GrpcServer implements AutoCloseable {
         for (BindableService service : services) {
             builder.addService(ServerInterceptors.intercept(service, deadlines, metrics));
         }
-        report(ServingStatus.NOT_SERVING);
+        setHealth(ServingStatus.NOT_SERVING);
         server = builder.build().start();
     }
 
     /** Sets the health status to SERVING, which tells load balancers that this node serves lookups. */
-    public void serving() {
-        report(ServingStatus.SERVING);
+    public void markServing() {
+        setHealth(ServingStatus.SERVING);
     }
 
-    private void report(ServingStatus status) {
+    private void setHealth(ServingStatus status) {
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
         services.forEach(service ->
                 health.setStatus(service.bindService().getServiceDescriptor().getName(), status));
@@ -129,8 +129,8 @@ public final class GrpcServer implements AutoCloseable {
             return;
         }
         try {
-            if (!running.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                running.shutdownNow().awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+            if (!running.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                running.shutdownNow().awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             }
         } catch (InterruptedException e) {
             running.shutdownNow();

@@ -16,20 +16,21 @@ import io.nexus.api.v1.WhoHadResponse;
 /** Serves {@code nexus.v1.HistoryService}. */
 public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImplBase {
     private final LookupService lookups;
-    private final DryRunService outlooks;
+    private final DryRunService dryRuns;
 
-    public HistoryEndpoint(LookupService lookups, DryRunService outlooks) {
+    public HistoryEndpoint(LookupService lookups, DryRunService dryRuns) {
         this.lookups = lookups;
-        this.outlooks = outlooks;
+        this.dryRuns = dryRuns;
     }
 
     @Override
     public void whoHad(WhoHadRequest request, StreamObserver<WhoHadResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> lookups.whoHad(
-                        new Requests.Past(request.getIp(), request.getSpace(), request.getFromMs(), request.getToMs()),
+                        new Requests.HistoryRequest(
+                                request.getIp(), request.getSpace(), request.getFromMs(), request.getToMs()),
                         ProtoMapper.freshness(request.getConsistency()),
                         deadline),
                 HistoryMapper::response);
@@ -38,14 +39,14 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
     @Override
     public void explain(ExplainRequest request, StreamObserver<ExplainResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> {
                     if (!request.getPoolId().isEmpty()) {
-                        return outlooks.foresee(request, deadline)
+                        return dryRuns.predict(request, deadline)
                                 .thenCombine(
                                         lookups.explainSubscriber(request.getSubscriberId(), deadline),
-                                        (outlook, explained) -> explained.with(outlook));
+                                        (predictions, explained) -> explained.with(predictions));
                     }
                     if (request.getIp().isEmpty() == request.getSubscriberId().isEmpty()) {
                         throw Problem.field("ip", "Specify exactly one of ip and subscriber_id.")

@@ -26,7 +26,7 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
     @Override
     public void putIsp(PutIspRequest request, StreamObserver<PutIspResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> isps.put(
                         CatalogueMapper.request(request.getIsp()),
@@ -43,7 +43,7 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
     @Override
     public void getIsp(GetIspRequest request, StreamObserver<GetIspResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> isps.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
                 read -> GetIspResponse.newBuilder()
@@ -56,7 +56,7 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
     @Override
     public void listIsps(ListIspsRequest request, StreamObserver<ListIspsResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> isps.list(ProtoMapper.freshness(request.getConsistency()), deadline),
                 listed -> ListIspsResponse.newBuilder()
@@ -71,7 +71,7 @@ public final class IspEndpoint extends IspServiceGrpc.IspServiceImplBase {
     @Override
     public void deleteIsp(DeleteIspRequest request, StreamObserver<DeleteIspResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> isps.delete(
                         request.getId(),

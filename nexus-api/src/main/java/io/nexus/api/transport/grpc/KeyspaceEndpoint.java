@@ -22,12 +22,12 @@ public final class KeyspaceEndpoint extends KeyspaceServiceGrpc.KeyspaceServiceI
 
     @Override
     public void get(GetKeyRequest request, StreamObserver<GetKeyResponse> observer) {
-        Calls.answer(observer, () -> keyspace.get(request.getKey()), KeyspaceEndpoint::response);
+        UnaryCalls.respond(observer, () -> keyspace.get(request.getKey()), KeyspaceEndpoint::response);
     }
 
     @Override
     public void list(ListKeysRequest request, StreamObserver<ListKeysResponse> observer) {
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> keyspace.list(request.getPrefix(), request.getPageSize(), request.getPageToken()),
                 KeyspaceEndpoint::response);

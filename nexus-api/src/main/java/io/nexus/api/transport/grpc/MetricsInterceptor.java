@@ -24,7 +24,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        Measured<Q, R> measured = new Measured<>(call);
+        MeasuredCall<Q, R> measured = new MeasuredCall<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(measured, headers)) {
             @Override
             public void onCancel() {
@@ -34,11 +34,11 @@ public final class MetricsInterceptor implements ServerInterceptor {
         };
     }
 
-    private final class Measured<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    private final class MeasuredCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final long startNanos = System.nanoTime();
         private final AtomicBoolean finished = new AtomicBoolean();
 
-        Measured(ServerCall<Q, R> call) {
+        MeasuredCall(ServerCall<Q, R> call) {
             super(call);
         }
 

@@ -35,7 +35,7 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
     @Override
     public void createPool(CreatePoolRequest request, StreamObserver<Pool> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> pools.create(
                         PoolMapper.request(request.getSpec()),
@@ -48,31 +48,32 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
     @Override
     public void getPool(GetPoolRequest request, StreamObserver<Pool> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> reader.get(request.getId(), ProtoMapper.freshness(request.getConsistency()), deadline),
-                seen -> PoolMapper.pool(seen.pools().get(0)).toBuilder()
-                        .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
+                listing -> PoolMapper.pool(listing.pools().get(0)).toBuilder()
+                        .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
                         .build());
     }
 
     @Override
     public void listPools(ListPoolsRequest request, StreamObserver<ListPoolsResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> reader.list(request.getSpace(), ProtoMapper.freshness(request.getConsistency()), deadline),
-                seen -> ListPoolsResponse.newBuilder()
-                        .addAllPools(seen.pools().stream().map(PoolMapper::pool).toList())
-                        .addAllAsOf(ProtoMapper.asOf(seen.asOf()))
-                        .setAnsweredBy(pools.ages().selfId())
+                listing -> ListPoolsResponse.newBuilder()
+                        .addAllPools(
+                                listing.pools().stream().map(PoolMapper::pool).toList())
+                        .addAllAsOf(ProtoMapper.asOf(listing.asOf()))
+                        .setAnsweredBy(pools.replicaFreshness().selfId())
                         .build());
     }
 
     @Override
     public void updatePool(UpdatePoolRequest request, StreamObserver<Pool> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> pools.update(
                         PoolMapper.request(request),
@@ -84,7 +85,7 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
     @Override
     public void reserve(ReserveRequest request, StreamObserver<ReserveResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> pools.reserve(
                         PoolMapper.request(request),
@@ -96,30 +97,30 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
     @Override
     public void unreserve(UnreserveRequest request, StreamObserver<ReserveResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> pools.unreserve(
                         request.getPoolId(),
                         request.getIp(),
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         deadline),
-                done -> PoolMapper.changed(done.changed(), done.token()));
+                result -> PoolMapper.changed(result.changed(), result.token()));
     }
 
     @Override
     public void listReservations(ListReservationsRequest request, StreamObserver<ListReservationsResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> reader.reservations(
                         request.getPoolId(), ProtoMapper.freshness(request.getConsistency()), deadline),
-                seen -> PoolMapper.reservations(seen.reservations(), seen.asOf()));
+                listing -> PoolMapper.reservations(listing.reservations(), listing.asOf()));
     }
 
     @Override
     public void deletePool(DeletePoolRequest request, StreamObserver<DeletePoolResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> pools.delete(
                         request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), deadline),

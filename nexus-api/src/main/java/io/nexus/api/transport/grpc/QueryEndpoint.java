@@ -32,7 +32,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
     @Override
     public void listAllocations(ListAllocationsRequest request, StreamObserver<ListAllocationsResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> queries.list(
                         QueryMapper.filter(request),
@@ -46,9 +46,9 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
     public void streamAllocations(ListAllocationsRequest request, StreamObserver<ListAllocationsResponse> observer) {
         ServerCallStreamObserver<ListAllocationsResponse> out =
                 (ServerCallStreamObserver<ListAllocationsResponse>) observer;
-        AtomicReference<@Nullable Pump> pump = new AtomicReference<>();
-        out.setOnReadyHandler(() -> with(pump.get(), Pump::go));
-        out.setOnCancelHandler(() -> with(pump.get(), Pump::close));
+        AtomicReference<@Nullable PageSender> sender = new AtomicReference<>();
+        out.setOnReadyHandler(() -> ifPresent(sender.get(), PageSender::sendPages));
+        out.setOnCancelHandler(() -> ifPresent(sender.get(), PageSender::close));
         CompletableFuture<AllocationStream> opened;
         try {
             opened = queries.stream(
@@ -62,9 +62,9 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         // The handler starts the sending, so the resulting future is not needed.
         var unused = opened.handle((stream, thrown) -> {
             if (stream != null) {
-                Pump open = new Pump(stream, out);
-                pump.set(open);
-                open.go(); // closes the stream if the client has cancelled in the meantime
+                PageSender open = new PageSender(stream, out);
+                sender.set(open);
+                open.sendPages(); // closes the stream if the client has cancelled in the meantime
             } else if (!out.isCancelled() && thrown != null) {
                 out.onError(GrpcErrors.of(Problems.of(thrown)));
             }
@@ -72,25 +72,25 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         });
     }
 
-    private static void with(@Nullable Pump pump, java.util.function.Consumer<Pump> action) {
-        if (pump != null) {
-            action.accept(pump);
+    private static void ifPresent(@Nullable PageSender sender, java.util.function.Consumer<PageSender> action) {
+        if (sender != null) {
+            action.accept(sender);
         }
     }
 
     /** Sends the pages of a stream to the client, one at a time. */
-    private static final class Pump {
+    private static final class PageSender {
         private final AllocationStream stream;
         private final ServerCallStreamObserver<ListAllocationsResponse> out;
         private final AtomicBoolean busy = new AtomicBoolean();
 
-        Pump(AllocationStream stream, ServerCallStreamObserver<ListAllocationsResponse> out) {
+        PageSender(AllocationStream stream, ServerCallStreamObserver<ListAllocationsResponse> out) {
             this.stream = stream;
             this.out = out;
         }
 
         /** Sends pages while the transport is ready. Called again whenever it becomes ready. */
-        void go() {
+        void sendPages() {
             boolean more = true;
             while (more) {
                 more = false;
@@ -99,12 +99,12 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
                 } else if (out.isReady() && busy.compareAndSet(false, true)) {
                     CompletableFuture<Listing> next = stream.next();
                     if (next.isDone()) { // loop, because recursion over many pools could overflow the stack
-                        more = next.handle(this::sent).join();
+                        more = next.handle(this::sendPage).join();
                     } else {
                         // The thread that completes the page sends it and continues.
-                        var unused = next.handle(this::sent).thenAccept(goesOn -> {
-                            if (goesOn) {
-                                go();
+                        var unused = next.handle(this::sendPage).thenAccept(hasNext -> {
+                            if (hasNext) {
+                                sendPages();
                             }
                         });
                     }
@@ -113,7 +113,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
         }
 
         /** Sends a page or the error. Returns true if another page follows. */
-        private boolean sent(@Nullable Listing page, @Nullable Throwable thrown) {
+        private boolean sendPage(@Nullable Listing page, @Nullable Throwable thrown) {
             if (page == null) {
                 close();
                 if (!out.isCancelled() && thrown != null) {

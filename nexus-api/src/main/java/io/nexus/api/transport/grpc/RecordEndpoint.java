@@ -37,8 +37,8 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
 
     @Override
     public void putSubscriber(PutSubscriberRequest request, StreamObserver<SubscriberConfig> observer) {
-        SubscriberConfig given = request.getSubscriber();
-        put(observer, RecordKind.SUBSCRIBER, given.getId(), given, request.getIfMatch(), RecordEndpoint::subscriber);
+        SubscriberConfig body = request.getSubscriber();
+        put(observer, RecordKind.SUBSCRIBER, body.getId(), body, request.getIfMatch(), RecordEndpoint::subscriber);
     }
 
     @Override
@@ -73,8 +73,8 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
 
     @Override
     public void putSession(PutSessionRequest request, StreamObserver<SubscriberSession> observer) {
-        SubscriberSession given = request.getSession();
-        put(observer, RecordKind.SESSION, given.getId(), given, request.getIfMatch(), RecordEndpoint::session);
+        SubscriberSession body = request.getSession();
+        put(observer, RecordKind.SESSION, body.getId(), body, request.getIfMatch(), RecordEndpoint::session);
     }
 
     @Override
@@ -109,8 +109,8 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
 
     @Override
     public void putDevice(PutDeviceRequest request, StreamObserver<Device> observer) {
-        Device given = request.getDevice();
-        put(observer, RecordKind.DEVICE, given.getId(), given, request.getIfMatch(), RecordEndpoint::device);
+        Device body = request.getDevice();
+        put(observer, RecordKind.DEVICE, body.getId(), body, request.getIfMatch(), RecordEndpoint::device);
     }
 
     @Override
@@ -145,7 +145,7 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
 
     @Override
     public void listConflicts(ListConflictsRequest request, StreamObserver<ListConflictsResponse> observer) {
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> records.conflicts(Integer.toUnsignedLong(request.getLimit())),
                 conflicts -> ListConflictsResponse.newBuilder()
@@ -158,24 +158,24 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
             StreamObserver<R> observer,
             RecordKind kind,
             String id,
-            Message given,
+            Message body,
             String ifMatch,
             Function<View, R> message) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
-                () -> records.put(kind, id, RecordMapper.fields(kind, given), ifMatch, deadline),
-                done -> message.apply(done.view()));
+                () -> records.put(kind, id, RecordMapper.fields(kind, body), ifMatch, deadline),
+                result -> message.apply(result.view()));
     }
 
     private <R extends Message> void get(
             StreamObserver<R> observer, RecordKind kind, GetRecordRequest request, Function<Read, R> message) {
-        Calls.answer(observer, () -> records.read(kind, request.getId(), request.getAtLeast()), message);
+        UnaryCalls.respond(observer, () -> records.read(kind, request.getId(), request.getAtLeast()), message);
     }
 
     private void delete(StreamObserver<DeleteRecordResponse> observer, RecordKind kind, DeleteRecordRequest request) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> records.delete(kind, request.getId(), request.getIfMatch(), deadline),
                 version -> DeleteRecordResponse.newBuilder()
@@ -185,7 +185,7 @@ public final class RecordEndpoint extends RecordServiceGrpc.RecordServiceImplBas
 
     private <R extends Message> void list(
             StreamObserver<R> observer, RecordKind kind, ListRecordsRequest request, Function<Page, R> message) {
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> records.list(
                         kind, request.getPrefix(), request.getAfter(), Integer.toUnsignedLong(request.getLimit())),

@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutorService;
  */
 public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBase implements AutoCloseable {
     private final StreamedCalls calls;
-    private final Means means;
+    private final Shared shared;
     private final ExecutorService writer = Threads.daemons("stream-writer").fixedPool(1);
     private final Set<CallStream> streams = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
@@ -33,44 +33,46 @@ public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBas
      * The limits of the streams.
      *
      * @param streams the maximum number of open streams
-     * @param open the number of calls in flight at which a stream stops reading
-     * @param callsInMessage the maximum number of calls in one message
+     * @param callsInFlight the number of calls in flight at which a stream stops reading
+     * @param callsPerMessage the maximum number of calls in one message
      * @param defaultTimeout applies to a call without a timeout
      * @param maxTimeout caps the timeout of a call
      */
-    public record Limits(int streams, int open, int callsInMessage, Duration defaultTimeout, Duration maxTimeout) {
-        private static final int STREAMS = 1_024;
-        private static final int OPEN = 1_024;
-        private static final int CALLS_IN_MESSAGE = 512;
+    public record Limits(
+            int streams, int callsInFlight, int callsPerMessage, Duration defaultTimeout, Duration maxTimeout) {
+        private static final int STREAMS_MAX = 1_024;
+        private static final int CALLS_IN_FLIGHT_MAX = 1_024;
+        private static final int CALLS_PER_MESSAGE_MAX = 512;
 
         public Limits(Duration defaultTimeout, Duration maxTimeout) {
-            this(STREAMS, OPEN, CALLS_IN_MESSAGE, defaultTimeout, maxTimeout);
+            this(STREAMS_MAX, CALLS_IN_FLIGHT_MAX, CALLS_PER_MESSAGE_MAX, defaultTimeout, maxTimeout);
         }
     }
 
     /** The executors, limits and meters that all streams share. */
-    record Means(Executor writer, Executor lookups, Limits limits, StreamMeters meters) {}
+    record Shared(Executor writer, Executor lookups, Limits limits, StreamMeters meters) {}
 
     public StreamEndpoint(AllocationService allocations, LookupService lookups, Limits limits, Meters meters) {
         this.calls = new StreamedCalls(allocations, lookups);
-        StreamMeters counted = new StreamMeters(meters);
-        this.means = new Means(writer, lookups::together, limits, counted);
-        counted.gauges(
-                streams::size, () -> streams.stream().mapToInt(CallStream::open).sum());
+        StreamMeters streamMeters = new StreamMeters(meters);
+        this.shared = new Shared(writer, lookups::together, limits, streamMeters);
+        streamMeters.registerGauges(
+                streams::size,
+                () -> streams.stream().mapToInt(CallStream::inFlight).sum());
     }
 
     @Override
     public StreamObserver<CallBatch> calls(StreamObserver<ReplyBatch> replies) {
         ServerCallStreamObserver<ReplyBatch> out = (ServerCallStreamObserver<ReplyBatch>) replies;
-        if (stopped || streams.size() >= means.limits().streams()) {
+        if (stopped || streams.size() >= shared.limits().streams()) {
             out.onError(GrpcErrors.of(stopped ? stopping() : tooMany()));
-            return new Nobody();
+            return new DiscardingObserver();
         }
         CallStream[] self = new CallStream[1];
-        CallStream stream = new CallStream(out, calls, means, () -> streams.remove(self[0]));
+        CallStream stream = new CallStream(out, calls, shared, () -> streams.remove(self[0]));
         self[0] = stream;
         streams.add(stream);
-        stream.begin();
+        stream.start();
         if (stopped) {
             stream.stop(stopping());
         }
@@ -83,7 +85,7 @@ public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBas
                 Duration.ofSeconds(1),
                 "This node has reached its limit of %d streams. Send more calls on one stream, or use"
                         + " another node.",
-                means.limits().streams());
+                shared.limits().streams());
     }
 
     private static Problem stopping() {
@@ -104,12 +106,12 @@ public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBas
     }
 
     /** Discards the messages of a rejected stream. */
-    private static final class Nobody implements StreamObserver<CallBatch> {
+    private static final class DiscardingObserver implements StreamObserver<CallBatch> {
         @Override
         public void onNext(CallBatch batch) {}
 
         @Override
-        public void onError(Throwable gone) {}
+        public void onError(Throwable cause) {}
 
         @Override
         public void onCompleted() {}

@@ -19,12 +19,12 @@ final class StreamMeters {
         this.meters = meters;
     }
 
-    void gauges(IntSupplier streams, IntSupplier open) {
+    void registerGauges(IntSupplier streams, IntSupplier callsInFlight) {
         meters.gauge(MetricNames.STREAMS, streams::getAsInt);
-        meters.gauge(MetricNames.STREAM_CALLS_OPEN, open::getAsInt);
+        meters.gauge(MetricNames.STREAM_CALLS_OPEN, callsInFlight::getAsInt);
     }
 
-    void replied(Reply reply) {
+    void countReply(Reply reply) {
         if (reply.hasError()) {
             meters.countRejection(GrpcErrors.reason(reply.getError()));
         }

@@ -28,18 +28,18 @@ final class StreamedCalls {
 
     /** Executes a call. The future never fails, because an error becomes a reply. */
     CompletableFuture<Reply> reply(Call call, long deadlineNanos) {
-        CompletableFuture<Reply.Builder> answer;
+        CompletableFuture<Reply.Builder> pending;
         try {
-            answer = answer(call, deadlineNanos);
+            pending = dispatch(call, deadlineNanos);
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            pending = CompletableFuture.failedFuture(e);
         }
-        return answer.handle((reply, thrown) -> (thrown == null ? reply : error(Problems.of(thrown)))
+        return pending.handle((reply, thrown) -> (thrown == null ? reply : error(Problems.of(thrown)))
                 .setId(call.getId())
                 .build());
     }
 
-    private CompletableFuture<Reply.Builder> answer(Call call, long deadline) {
+    private CompletableFuture<Reply.Builder> dispatch(Call call, long deadline) {
         return switch (call.getRequestCase()) {
             case ALLOCATE ->
                 allocations

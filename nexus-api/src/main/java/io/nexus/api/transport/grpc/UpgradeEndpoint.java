@@ -21,7 +21,7 @@ public final class UpgradeEndpoint extends UpgradeServiceGrpc.UpgradeServiceImpl
 
     @Override
     public void getUpgradeStatus(GetUpgradeStatusRequest request, StreamObserver<UpgradeStatus> observer) {
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 upgrades::status,
                 status -> UpgradeStatus.newBuilder()
@@ -38,7 +38,7 @@ public final class UpgradeEndpoint extends UpgradeServiceGrpc.UpgradeServiceImpl
     @Override
     public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> observer) {
         long deadline = DeadlineInterceptor.deadlineNanos();
-        Calls.answer(
+        UnaryCalls.respond(
                 observer,
                 () -> upgrades.finalizeUpgrade(deadline),
                 changed -> FinalizeUpgradeResponse.newBuilder()

@@ -67,11 +67,11 @@ public final class WatchEndpoint extends WatchServiceGrpc.WatchServiceImplBase {
         }
 
         @Override
-        public void end(@Nullable Problem why) {
-            if (why == null) {
+        public void end(@Nullable Problem problem) {
+            if (problem == null) {
                 out.onCompleted();
             } else {
-                out.onError(GrpcErrors.of(why));
+                out.onError(GrpcErrors.of(problem));
             }
         }
     }

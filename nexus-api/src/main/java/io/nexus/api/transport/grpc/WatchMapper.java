@@ -70,13 +70,13 @@ final class WatchMapper {
 
     private static Change change(WatchChange change) {
         Change.Builder out = Change.newBuilder();
-        Watched now = change.after();
+        Watched current = change.after();
         Watched before = change.before();
         if (before != null) {
             out.setPrevious(keyValue(before));
         }
-        return now != null
-                ? out.setType(Change.Type.PUT).setEntry(keyValue(now)).build()
+        return current != null
+                ? out.setType(Change.Type.PUT).setEntry(keyValue(current)).build()
                 : out.setType(Change.Type.DELETE)
                         .setEntry(KeyValue.newBuilder().setKey(change.key()).setInstance(change.instance()))
                         .build();

@@ -212,7 +212,7 @@ public final class HttpServer implements AutoCloseable {
         queries.register(routes);
         new ApiV1Routes(services.allocations(), services.lookups(), services.pools(), services.cluster(), queries)
                 .register(routes);
-        new HistoryRoutes(services.lookups(), services.allocations().outlooks()).register(routes);
+        new HistoryRoutes(services.lookups(), services.allocations().dryRuns()).register(routes);
         new RecordRoutes(services.records()).register(routes);
         new CatalogueRoutes(services.catalogue()).register(routes);
         radiusRoutes().register(routes);

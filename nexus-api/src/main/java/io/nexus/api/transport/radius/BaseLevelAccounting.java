@@ -133,12 +133,13 @@ final class BaseLevelAccounting {
             }
         }
         for (Prefix prefix : missing) {
-            pools.around(space, prefix)
+            pools.containing(space, prefix)
                     .filter(pool -> isAllocatable(pool.spec(), prefix))
                     .ifPresent(pool -> requests.add(request(packet, pool, prefix, RadiusLease.seconds(pool.spec()))));
         }
         if (requests.isEmpty()) {
-            pools.ages().requireRecentCatalogue(); // the address may be in a pool that only other nodes know
+            pools.replicaFreshness()
+                    .requireRecentCatalogue(); // the address may be in a pool that only other nodes know
         }
         return requests;
     }
@@ -184,7 +185,7 @@ final class BaseLevelAccounting {
                             .filter(view -> isLeasedAtBng(packet, view))
                             .map(view -> view.allocation().poolId());
                     Stream<String> poolsOfAddresses = used.stream()
-                            .flatMap(prefix -> pools.around(space, prefix).stream())
+                            .flatMap(prefix -> pools.containing(space, prefix).stream())
                             .map(pool -> pool.spec().id());
                     return Stream.concat(poolsAtBng, poolsOfAddresses)
                             .distinct()
@@ -192,7 +193,7 @@ final class BaseLevelAccounting {
                 })
                 .thenCompose(poolIds -> {
                     if (poolIds.isEmpty()) {
-                        pools.ages().requireRecentCatalogue();
+                        pools.replicaFreshness().requireRecentCatalogue();
                     }
                     return Futures.all(poolIds.stream()
                             .map(id -> lookups.bySubscriber(packet.subscriber(), id, LINEARIZABLE, deadlineNanos))

@@ -23,7 +23,7 @@ record BaseLevelLogin(AllocationService allocations, RadiusSessions sessions, Ra
         if (granted == null || !granted.created()) {
             return CompletableFuture.completedFuture(null);
         }
-        Allocation lease = granted.holding().allocation();
+        Allocation lease = granted.view().allocation();
         return allocations.release(
                 ReleaseRequest.newBuilder()
                         .setSubscriberId(lease.owner().subscriber())

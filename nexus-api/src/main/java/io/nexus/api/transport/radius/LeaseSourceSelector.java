@@ -51,7 +51,7 @@ final class LeaseSourceSelector {
             if (leases.isKnown(id)) {
                 candidates.add(source(id, deadlineNanos));
             } else {
-                catalogue.ages().requireRecentCatalogue(); // otherwise it is a pool on the BNG
+                catalogue.replicaFreshness().requireRecentCatalogue(); // otherwise it is a pool on the BNG
             }
         }
         poolIds.forEach(id -> candidates.add(source(id, deadlineNanos)));
@@ -97,7 +97,7 @@ final class LeaseSourceSelector {
     }
 
     private CompletableFuture<LeaseSource> source(String id, long deadlineNanos) {
-        List<PoolView> local = pools.known(List.of(id));
+        List<PoolView> local = pools.localPools(List.of(id));
         return local.isEmpty()
                 ? catalogue
                         .groups()
@@ -117,7 +117,7 @@ final class LeaseSourceSelector {
         PoolSpec spec = first.entry().spec();
         long seconds = RadiusLease.seconds(spec);
         if (poolIds.size() > 1) {
-            for (PoolView pool : pools.known(poolIds)) {
+            for (PoolView pool : pools.localPools(poolIds)) {
                 seconds = Math.min(seconds, RadiusLease.seconds(pool.entry().spec()));
             }
         }

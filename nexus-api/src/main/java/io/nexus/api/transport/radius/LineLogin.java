@@ -164,7 +164,7 @@ final class LineLogin implements LoginTransaction {
     public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, long deadlineNanos) {
         List<String> poolIds = granted == null
                 ? source.poolIds()
-                : List.of(granted.holding().allocation().poolId());
+                : List.of(granted.view().allocation().poolId());
         return Futures.all(poolIds.stream()
                 .map(poolId -> leases.submit(
                         poolId, pool -> new RollBackLogin(pool.instance(), subscriber.id(), attempt), deadlineNanos))

@@ -54,7 +54,7 @@ public final class RadiusAccess {
         IspSpec isp = ispOf(packet.realm());
         boolean isUnmanaged = options.poolIds().isEmpty() && isp == null;
         if (isUnmanaged) {
-            catalogue.ages().requireRecentCatalogue(); // the response is final, and the realm may be new
+            catalogue.replicaFreshness().requireRecentCatalogue(); // the response is final, and the realm may be new
         }
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
         return selector.select(packet, poolIds, options.space(), deadlineNanos).thenCompose(sources -> {
@@ -131,7 +131,7 @@ public final class RadiusAccess {
         Problem cause = null;
         for (SourceResult result : results) {
             if (result.granted != null) {
-                leases.add(new GrantedLease(result.granted.holding(), result.source));
+                leases.add(new GrantedLease(result.granted.view(), result.source));
             } else {
                 failed.add(result);
                 cause = cause == null || !result.isUnavailable() ? result.problem : cause;
@@ -166,7 +166,7 @@ public final class RadiusAccess {
         if (realm.isEmpty()) {
             return null;
         }
-        return catalogue.isps().known().stream()
+        return catalogue.isps().localEntries().stream()
                 .map(IspEntry::spec)
                 .filter(isp -> isp.realm().equals(realm))
                 .findFirst()

@@ -88,7 +88,7 @@ final class ReportDelivery {
                 .thenCompose(found -> sendToUnseenPools(subscriber, found))
                 .thenCompose(done -> {
                     if (sent.isEmpty()) {
-                        pools.ages()
+                        pools.replicaFreshness()
                                 .requireRecentCatalogue(); // the address may be in a pool that only other nodes know
                     }
                     return Futures.all(List.copyOf(sent.values()));
@@ -119,7 +119,7 @@ final class ReportDelivery {
         for (ReportedAddresses.Entry entry : packet.addresses.entries()) {
             Optional<String> poolId = Optional.ofNullable(known.get(entry.prefix()))
                     .filter(id -> leases.directory().byId(id) != null)
-                    .or(() -> pools.around(space, entry.prefix())
+                    .or(() -> pools.containing(space, entry.prefix())
                             .map(pool -> pool.spec().id()));
             poolId.ifPresent(id ->
                     namedByPool.computeIfAbsent(id, key -> new ArrayList<>()).add(entry.prefix()));
@@ -197,7 +197,7 @@ final class ReportDelivery {
                 leases.submit(poolId, pool -> command(pool, report, named), deadlineNanos)
                         .thenApply(outcome -> {
                             Reported reported = (Reported) outcome.orElse(NOTHING);
-                            reported.conflicts().forEach(conflict -> leases.alert(poolId, conflict));
+                            reported.conflicts().forEach(conflict -> leases.reportConflict(poolId, conflict));
                             return reported;
                         }));
     }

@@ -32,7 +32,7 @@ record StaticAddresses(PoolService pools, LineLeaseService leases) {
             throw Problem.field("reply:" + attribute.text(), "%s", problem).exception();
         }
         Prefix prefix = parsed.get();
-        PoolEntry pool = pools.around(space, prefix).orElse(null);
+        PoolEntry pool = pools.containing(space, prefix).orElse(null);
         OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), prefix);
         if (pool == null || unit.isEmpty()) {
             if (!prefix.isAddress()) {

@@ -98,7 +98,7 @@ public final class ClusterSubtrees {
     private static ArrayNode poolsOf(Hashring ring, String node) {
         ArrayNode pools = JsonNodeFactory.instance.arrayNode();
         for (RingSegment segment : ring.segments()) {
-            if (node.equals(segment.owner())) {
+            if (node.equals(segment.leader())) {
                 segment.pools().forEach(pools::add);
             }
         }
@@ -117,7 +117,7 @@ public final class ClusterSubtrees {
                     .put("segment", segment.segment())
                     .put("arc_start", Long.toUnsignedString(segment.arcStart()))
                     .put("arc_end", Long.toUnsignedString(segment.arcEnd()))
-                    .put("owner", segment.owner());
+                    .put("owner", segment.leader());
             ArrayNode members = row.putArray("members");
             segment.members().forEach(members::add);
             ArrayNode pools = row.putArray("pools");

@@ -41,9 +41,9 @@ public final class AllocationServiceTest {
         Granted second = allocate("walter", "p", "");
         assertThat(first.created()).isTrue();
         assertThat(second.created()).isFalse();
-        assertThat(second.holding().allocation().prefix())
-                .isEqualTo(first.holding().allocation().prefix());
-        assertThat(first.holding().pool().spec().id()).isEqualTo("p");
+        assertThat(second.view().allocation().prefix())
+                .isEqualTo(first.view().allocation().prefix());
+        assertThat(first.view().pool().spec().id()).isEqualTo("p");
     }
 
     @Test
@@ -65,8 +65,8 @@ public final class AllocationServiceTest {
         Granted first = allocate("a", "p", "r1");
         release("a", "p");
         Granted late = allocate("a", "p", "r1");
-        assertThat(late.holding().allocation().prefix())
-                .isEqualTo(first.holding().allocation().prefix());
+        assertThat(late.view().allocation().prefix())
+                .isEqualTo(first.view().allocation().prefix());
         assertThat(found("a")).isEmpty();
     }
 
@@ -119,8 +119,8 @@ public final class AllocationServiceTest {
         cluster.pools.delete("p", LocalCluster.deadline()).join();
         createPool("p", "10.9.0.0/24");
         Granted granted = allocate("a", "p", "");
-        assertThat(granted.holding().allocation().prefix().address()).startsWith("10.9.0.");
-        assertThat(granted.holding().pool().spec().cidr()).hasToString("10.9.0.0/24");
+        assertThat(granted.view().allocation().prefix().address()).startsWith("10.9.0.");
+        assertThat(granted.view().pool().spec().cidr()).hasToString("10.9.0.0/24");
     }
 
     @Test
@@ -165,7 +165,7 @@ public final class AllocationServiceTest {
         String prefix = "2001:db8:0:300::";
         CompletableFuture<Granted> bare =
                 cluster.allocations.allocate(request("a", "p6", Map.of("ip", prefix)), LocalCluster.deadline());
-        assertThat(bare.join().holding().allocation().prefix()).hasToString(prefix + "/56");
+        assertThat(bare.join().view().allocation().prefix()).hasToString(prefix + "/56");
         CompletableFuture<Granted> full =
                 cluster.allocations.allocate(request("a", "p6", Map.of("ip", prefix + "/56")), LocalCluster.deadline());
         assertThat(full.join().created()).isFalse();
@@ -186,7 +186,7 @@ public final class AllocationServiceTest {
             allocate("s" + i, "p", "");
         }
         assertThat(problemOf(allocateAsync("late", "p", "")).reason()).isEqualTo(Reason.POOL_EXHAUSTED);
-        assertThat(release("s3", "p").holdings()).hasSize(1);
+        assertThat(release("s3", "p").views()).hasSize(1);
         assertThat(allocate("late", "p", "").created()).isTrue();
         assertThat(problemOf(allocateAsync("later", "p", "")).reason()).isEqualTo(Reason.POOL_EXHAUSTED);
     }
@@ -203,7 +203,7 @@ public final class AllocationServiceTest {
         AllocationService.Released released = cluster.allocations
                 .releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline())
                 .join();
-        assertThat(released.holdings()).hasSize(2);
+        assertThat(released.views()).hasSize(2);
         assertThat(found("a")).isEmpty();
         assertThat(found("b")).hasSize(1);
         assertThat(cluster.lookups.lastDemand().owner()).isFalse();

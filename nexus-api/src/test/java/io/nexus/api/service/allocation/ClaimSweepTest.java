@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Claims of seats that are gone are forgotten, and no others. */
 final class ClaimSweepTest {
     private static final long HOLD_SECONDS = 3_600;
-    private static final long LATER = BindingSweeper.KEEP_NANOS;
+    private static final long LATER = BindingSweeper.RETENTION_NANOS;
 
     private final GroupFixture nexus = new GroupFixture(log -> log);
     private final BindingSweeper sweep =
@@ -65,7 +65,7 @@ final class ClaimSweepTest {
     }
 
     private void look(long nanos) {
-        sweep.slice(group.home(), nanos);
+        sweep.sweepSlice(group.home(), nanos);
     }
 
     @Test

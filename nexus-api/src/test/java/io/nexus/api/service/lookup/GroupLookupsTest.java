@@ -160,7 +160,7 @@ final class GroupLookupsTest extends LookupFixture {
 
     @Test
     void everything_isReleasedAndRenewed_alsoInAPoolThatCameToTheGroup() {
-        AllocationService allocations = new AllocationService(new AllocationService.Ports(
+        AllocationService allocations = new AllocationService(new AllocationService.Dependencies(
                 groups,
                 new PoolGroupReader(c.store, c.directory, c.threads),
                 this::write,

@@ -119,9 +119,9 @@ final class PoolServiceTest {
     void view_ofAFreshPool_hasItsSize() {
         cluster.directory.lag(true);
         PoolView view = create(pool("p", "10.0.0.0/24")).join().pool();
-        assertThat(view.use().size()).isEqualTo(253);
-        assertThat(view.use().allocated()).isZero();
-        assertThat(view.owner()).isEqualTo(LocalCluster.NODE);
+        assertThat(view.usage().size()).isEqualTo(253);
+        assertThat(view.usage().allocated()).isZero();
+        assertThat(view.leader()).isEqualTo(LocalCluster.NODE);
     }
 
     @Test
@@ -130,7 +130,7 @@ final class PoolServiceTest {
         LocalCluster.segments().forEach(segment -> cluster.router.leaderless(segment, true));
         PoolView view = cluster.pools.get("p", LocalCluster.deadline()).join();
         assertThat(view.entry().spec().id()).isEqualTo("p");
-        assertThat(view.owner()).isNull();
+        assertThat(view.leader()).isNull();
         assertThat(problemOf(cluster.pools.get("unknown", LocalCluster.deadline()))
                         .reason())
                 .isEqualTo(Reason.NO_LEADER);
@@ -144,7 +144,11 @@ final class PoolServiceTest {
                 .join();
         assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).reason())
                 .isEqualTo(Reason.POOL_IN_USE);
-        assertThat(cluster.pools.get("p", LocalCluster.deadline()).join().use().sealed())
+        assertThat(cluster.pools
+                        .get("p", LocalCluster.deadline())
+                        .join()
+                        .usage()
+                        .sealed())
                 .isFalse();
         cluster.allocations
                 .releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline())
@@ -164,7 +168,11 @@ final class PoolServiceTest {
         cluster.router
                 .submit(entry.segment(), 5, new Command.SealPool(entry.instance()), LocalCluster.deadline())
                 .join();
-        assertThat(cluster.pools.get("p", LocalCluster.deadline()).join().use().sealed())
+        assertThat(cluster.pools
+                        .get("p", LocalCluster.deadline())
+                        .join()
+                        .usage()
+                        .sealed())
                 .isTrue();
         assertThat(problemOf(cluster.allocations.allocate(
                                 AllocationRequests.allocate("a", "p").build(), LocalCluster.deadline()))
@@ -201,7 +209,11 @@ final class PoolServiceTest {
                 .join();
         assertThat(problemOf(cluster.pools.delete("p", LocalCluster.deadline())).message())
                 .contains("acme");
-        assertThat(cluster.pools.get("p", LocalCluster.deadline()).join().use().sealed())
+        assertThat(cluster.pools
+                        .get("p", LocalCluster.deadline())
+                        .join()
+                        .usage()
+                        .sealed())
                 .isFalse();
     }
 

@@ -163,7 +163,7 @@ class PagingProperties {
                 Allocation given = cluster.allocations
                         .allocate(allocate, LocalCluster.deadline())
                         .join()
-                        .holding()
+                        .view()
                         .allocation();
                 held.put(
                         pool + subscriber,

@@ -12,7 +12,7 @@ import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupFixture;
 import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
-import io.nexus.api.service.pool.PoolGroupService.GroupsSeen;
+import io.nexus.api.service.pool.PoolGroupService.GroupListing;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.CatalogueCommand.FindIsp;
@@ -198,11 +198,11 @@ final class DemandedCatalogueTest extends LookupFixture {
         return new Freshness(written.after().token().encode(), 0, false);
     }
 
-    private static List<List<String>> pools(GroupsSeen seen) {
+    private static List<List<String>> pools(GroupListing seen) {
         return seen.groups().stream().map(group -> group.entry().pools()).toList();
     }
 
-    private static long allocated(GroupsSeen seen) {
+    private static long allocated(GroupListing seen) {
         return seen.groups().get(0).allocated();
     }
 }

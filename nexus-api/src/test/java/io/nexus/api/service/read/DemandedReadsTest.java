@@ -13,7 +13,7 @@ import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.lookup.LookupFixture;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolReader;
-import io.nexus.api.service.pool.PoolReader.PoolsSeen;
+import io.nexus.api.service.pool.PoolReader.PoolListing;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.query.AllocationFilter;
@@ -312,7 +312,7 @@ final class DemandedReadsTest extends LookupFixture {
                 .toList();
     }
 
-    private static List<Long> allocated(PoolsSeen seen) {
-        return seen.pools().stream().map(pool -> pool.use().allocated()).toList();
+    private static List<Long> allocated(PoolListing seen) {
+        return seen.pools().stream().map(pool -> pool.usage().allocated()).toList();
     }
 }

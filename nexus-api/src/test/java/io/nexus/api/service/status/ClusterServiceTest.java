@@ -60,7 +60,7 @@ final class ClusterServiceTest {
     void status_withoutLeader_showsNoOwner() {
         cluster.router.leaderless(2, true);
         SegmentStatus segment = cluster.cluster.status().segments().get(2);
-        assertThat(segment.owner()).isNull();
+        assertThat(segment.leader()).isNull();
         assertThat(segment.role()).isEqualTo("member");
     }
 

@@ -42,9 +42,9 @@ final class AddressLifeGrpcTest {
         server = LoopbackGrpc.serve(
                 cluster,
                 new AllocationEndpoint(cluster.allocations, cluster.lookupService),
-                new HistoryEndpoint(cluster.lookupService, cluster.allocations.outlooks()),
+                new HistoryEndpoint(cluster.lookupService, cluster.allocations.dryRuns()),
                 new PoolEndpoint(cluster.pools, cluster.lookupService));
-        server.serving();
+        server.markServing();
         client = new NexusClient(List.of("127.0.0.1:" + server.port()), Duration.ofSeconds(10));
         PoolSpec spec = PoolSpec.newBuilder()
                 .setId("p")

@@ -109,7 +109,7 @@ final class GrpcServerTest extends GrpcFixture {
     void health_isServingFromTheWordToTheDrain() {
         HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel);
         assertHealth(health, ServingStatus.NOT_SERVING);
-        server.serving();
+        server.markServing();
         assertHealth(health, ServingStatus.SERVING);
         server.drain();
         Awaitility.await("new connections are refused")

@@ -35,11 +35,11 @@ final class ForecastHttpTest {
         PoolForecast forecast = new PoolForecast(12.5, 2.5, observedSeconds, -1);
         return ApiV1Json.pool(new PoolView(
                         view.entry(),
-                        view.owner(),
+                        view.leader(),
                         view.node(),
-                        view.use(),
+                        view.usage(),
                         forecast,
-                        view.filling(),
+                        view.restoring(),
                         view.lastEndMillis()))
                 .path("forecast");
     }

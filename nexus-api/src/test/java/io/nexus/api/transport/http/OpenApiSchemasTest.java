@@ -54,8 +54,8 @@ final class OpenApiSchemasTest {
     @Test
     void recordSchemas_haveTheFieldsOfTheirKind() {
         for (RecordKind kind : RecordKind.values()) {
-            String name =
-                    Character.toUpperCase(kind.word().charAt(0)) + kind.word().substring(1) + "Record";
+            String name = Character.toUpperCase(kind.displayName().charAt(0))
+                    + kind.displayName().substring(1) + "Record";
             ObjectNode fields = JSON.objectNode();
             for (RecordField field : kind.fields()) {
                 fields.set(

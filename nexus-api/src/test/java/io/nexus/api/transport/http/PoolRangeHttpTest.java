@@ -27,7 +27,7 @@ final class PoolRangeHttpTest extends CatalogueHttpTestBase {
     private boolean endShrinking(String pool) {
         return nexus.cluster
                 .shrinking
-                .end(nexus.cluster.directory.byId(pool), LocalCluster.deadline())
+                .tryComplete(nexus.cluster.directory.byId(pool), LocalCluster.deadline())
                 .join();
     }
 

@@ -30,7 +30,7 @@ final class PoolShrinkHttpTest {
     private boolean end() {
         return nexus.cluster
                 .shrinking
-                .end(nexus.cluster.directory.byId("p"), LocalCluster.deadline())
+                .tryComplete(nexus.cluster.directory.byId("p"), LocalCluster.deadline())
                 .join();
     }
 

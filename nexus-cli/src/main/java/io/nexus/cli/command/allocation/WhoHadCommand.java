@@ -87,7 +87,7 @@ public final class WhoHadCommand implements Callable<Integer> {
                 .build()));
         boolean isForgotten = (at != null || from != null) && first < response.getKnownFromMs();
         if (reservationsCsv || csv) {
-            HistoryTable rows = reservationsCsv ? HistoryTable.reservations(response) : HistoryTable.tenures(response);
+            HistoryTable rows = reservationsCsv ? HistoryTable.reservations(response) : HistoryTable.holders(response);
             rows.lines().forEach(server::print);
             notes(response, isForgotten).forEach(server.err()::println);
             server.err().flush();

@@ -125,8 +125,8 @@ public final class ApiV1Json {
 
     public static ObjectNode pool(PoolView view) {
         ObjectNode json = pool(view.entry());
-        if (view.owner() != null) {
-            json.put("node_id", view.owner());
+        if (view.leader() != null) {
+            json.put("node_id", view.leader());
         }
         if (view.node() != null) {
             json.put("node", view.node());
@@ -134,11 +134,11 @@ public final class ApiV1Json {
         if (view.entry().spec().extent().shrinksTo() != null) {
             json.set("shrinking", shrinking(view));
         }
-        return json.put("size", view.use().size())
-                .put("allocated", view.use().allocated())
-                .put("resting", view.use().resting())
+        return json.put("size", view.usage().size())
+                .put("allocated", view.usage().allocated())
+                .put("resting", view.usage().resting())
                 .put("utilization", view.utilization())
-                .put("threshold_crossed", view.use().crossed())
+                .put("threshold_crossed", view.usage().crossed())
                 .put("state", view.state())
                 .set("forecast", forecast(view.forecast()));
     }
@@ -148,7 +148,7 @@ public final class ApiV1Json {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("cidr", (range == null ? view.entry().spec().staying() : range.subnet()).toString())
-                .put("allocated", view.use().leaving());
+                .put("allocated", view.usage().leaving());
         if (range != null) {
             json.put("range", range.staying().firstToLast());
         }

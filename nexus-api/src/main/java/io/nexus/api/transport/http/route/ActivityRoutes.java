@@ -30,7 +30,7 @@ public final class ActivityRoutes {
     private ObjectNode activity() {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("slot_seconds", Timeline.SLOT_SECONDS);
         ArrayNode allocationRates = json.putArray("begun_per_second");
-        for (double perSecond : pools.beginsPerSecond()) {
+        for (double perSecond : pools.allocationsPerSecond()) {
             allocationRates.add(perSecond);
         }
         ArrayNode responseRates = json.putArray("answered_per_second");

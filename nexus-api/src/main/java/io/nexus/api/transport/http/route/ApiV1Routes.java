@@ -178,7 +178,7 @@ public final class ApiV1Routes {
 
     private void sendAllocation(Exchange exchange, AllocationService.Granted granted) {
         exchange.token(granted.token());
-        exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.holding(), pools::owner));
+        exchange.json(granted.created() ? 201 : 200, ApiV1Json.allocation(granted.view(), pools::leader));
     }
 
     private void offer(Exchange exchange) {
@@ -191,7 +191,7 @@ public final class ApiV1Routes {
         ConfirmRequest request = RequestParser.confirm(exchange, exchange.path("subscriber"), exchange.body(), "ttl");
         exchange.respond(allocations.confirm(request, exchange.deadlineNanos()), confirmed -> {
             exchange.token(confirmed.token());
-            exchange.json(200, ApiV1Json.allocation(confirmed.holding(), pools::owner));
+            exchange.json(200, ApiV1Json.allocation(confirmed.view(), pools::leader));
         });
     }
 
@@ -234,11 +234,11 @@ public final class ApiV1Routes {
             exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "No allocation matches the request."), asOf);
         } else if (all) {
             exchange.json(
-                    200, ApiV1Json.allocations(found.holdings(), pools::owner).setAll(asOf));
+                    200, ApiV1Json.allocations(found.holdings(), pools::leader).setAll(asOf));
         } else {
             exchange.json(
                     200,
-                    ApiV1Json.allocation(found.holdings().get(0), pools::owner).setAll(asOf));
+                    ApiV1Json.allocation(found.holdings().get(0), pools::leader).setAll(asOf));
         }
     }
 
@@ -278,7 +278,7 @@ public final class ApiV1Routes {
                         return;
                     }
                     exchange.token(renewed.size() == 1 ? renewed.get(0).token() : null);
-                    exchange.json(200, ApiV1Json.allocation(renewed.get(0).holding(), pools::owner));
+                    exchange.json(200, ApiV1Json.allocation(renewed.get(0).view(), pools::leader));
                 });
     }
 

@@ -63,7 +63,7 @@ public final class HistoryRoutes {
     private void dryRun(Exchange exchange) {
         ExplainRequest request = RequestParser.dryRun(exchange);
         exchange.respond(
-                dryRuns.foresee(request, exchange.deadlineNanos())
+                dryRuns.predict(request, exchange.deadlineNanos())
                         .thenCombine(
                                 lookups.explainSubscriber(request.getSubscriberId(), exchange.deadlineNanos()),
                                 (dryRun, explained) -> explained.with(dryRun)),
@@ -82,12 +82,12 @@ public final class HistoryRoutes {
         boolean reservations = exchange.flag("reservations");
         long fromMillis = at != null ? at : from != null ? from : 0;
         long toMillis = at != null ? fromMillis + 1 : to != null ? to : Long.MAX_VALUE;
-        Requests.Past query = new Requests.Past(exchange.path("ip"), space, fromMillis, toMillis);
+        Requests.HistoryRequest query = new Requests.HistoryRequest(exchange.path("ip"), space, fromMillis, toMillis);
         exchange.respond(lookups.whoHad(query, exchange.freshness(), exchange.deadlineNanos()), found -> {
             WhoHadResponse history = HistoryMapper.response(found);
             exchange.asOf(found.asOf());
             if (csv) {
-                HistoryTable table = reservations ? HistoryTable.reservations(history) : HistoryTable.tenures(history);
+                HistoryTable table = reservations ? HistoryTable.reservations(history) : HistoryTable.holders(history);
                 exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
                 exchange.text(
                         200, AllocationCsv.CONTENT_TYPE, table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
@@ -112,7 +112,7 @@ public final class HistoryRoutes {
 
     private static ObjectNode json(WhoHadResponse history) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        addRows(json.putArray("tenures"), HistoryTable.tenures(history));
+        addRows(json.putArray("tenures"), HistoryTable.holders(history));
         addRows(json.putArray("reservations"), HistoryTable.reservations(history));
         ArrayNode read = json.putArray("as_of");
         history.getAsOfList().forEach(row -> read.add(ProtoJson.of(row)));

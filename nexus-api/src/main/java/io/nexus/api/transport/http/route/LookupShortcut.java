@@ -96,8 +96,8 @@ public final class LookupShortcut extends Handler.Wrapper {
     private void write(Found found, Response response, Callback callback) {
         AllocationView newest = found.holdings().get(0);
         long stalenessMillis = found.stalenessMillis();
-        String position = positions.of(found.asOf());
-        ObjectNode body = ApiV1Json.allocation(newest, pools::owner).setAll(ApiV1Json.asOf(stalenessMillis, position));
+        String position = positions.get(found.asOf());
+        ObjectNode body = ApiV1Json.allocation(newest, pools::leader).setAll(ApiV1Json.asOf(stalenessMillis, position));
         HttpFields.Mutable headers = response.getHeaders();
         headers.put(HttpHeader.CONTENT_TYPE, Exchange.JSON);
         headers.put(Exchange.STALENESS_HEADER, stalenessMillis);

@@ -34,7 +34,7 @@ public final class OperationsRoutes {
     }
 
     private void health(Exchange exchange) {
-        boolean serves = cluster.readiness().serves();
+        boolean serves = cluster.readiness().servesLookups();
         exchange.text(serves ? 200 : 503, "text/plain; charset=utf-8", serves ? "ok\n" : "starting\n");
     }
 

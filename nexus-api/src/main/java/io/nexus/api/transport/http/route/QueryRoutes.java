@@ -116,7 +116,7 @@ public final class QueryRoutes {
     }
 
     private ObjectNode page(Listing listing) {
-        ObjectNode json = ApiV1Json.allocations(listing.holdings(), pools::owner);
+        ObjectNode json = ApiV1Json.allocations(listing.holdings(), pools::leader);
         if (!listing.next().isEmpty()) {
             json.put("next_page_token", listing.next());
         }
@@ -164,7 +164,7 @@ public final class QueryRoutes {
     }
 
     private String line(AllocationView view) {
-        return ApiV1Json.allocation(view, pools::owner).toString() + '\n';
+        return ApiV1Json.allocation(view, pools::leader).toString() + '\n';
     }
 
     private static String errorLine(Problem problem) {

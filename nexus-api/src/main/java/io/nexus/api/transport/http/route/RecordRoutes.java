@@ -51,7 +51,7 @@ public final class RecordRoutes {
                     ObjectNode asOf = exchange.asOf(List.of(read.asOf()));
                     View view = read.view();
                     if (view == null) {
-                        exchange.fail(read.absence(), asOf);
+                        exchange.fail(read.notFound(), asOf);
                         return;
                     }
                     exchange.etag(view.version().text());
@@ -63,7 +63,7 @@ public final class RecordRoutes {
         JsonFields body = exchange.body();
         Map<String, Object> fields = fields(kind, body);
         if (kind != RecordKind.SESSION) { // BNGs write sessions, and may add fields of their own
-            body.rejectUnknownFields(RecordJson.SHOWN);
+            body.rejectUnknownFields(RecordJson.READ_ONLY_FIELDS);
         }
         exchange.respond(
                 records.put(kind, exchange.path("id"), fields, expectedVersion(exchange), exchange.deadlineNanos()),

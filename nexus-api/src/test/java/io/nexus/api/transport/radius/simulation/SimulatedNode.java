@@ -61,7 +61,7 @@ final class SimulatedNode {
         CommandIds ids = new CommandIds();
         PoolResolver poolResolver = new PoolResolver(directory, directory.further(), router, ids, nanoClock);
         ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
-        allocations = new AllocationService(new AllocationService.Ports(
+        allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver, new PoolGroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
         lookups = new LookupService(lagging, poolResolver, directory, LocalCluster.NODE);
         pools = new PoolService(directory, poolResolver, router, ids, ages, new SingleReplicaPools(view, 3), lagging);

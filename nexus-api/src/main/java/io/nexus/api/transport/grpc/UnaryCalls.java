@@ -10,15 +10,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Completes a unary gRPC call from a future, on the thread that completes the future. */
-final class Calls {
-    private Calls() {}
+final class UnaryCalls {
+    private UnaryCalls() {}
 
     /**
      * Starts the call and sends its result or error.
      *
      * @param call may throw a {@link ProblemException} for invalid input
      */
-    static <T, R> void answer(
+    static <T, R> void respond(
             StreamObserver<R> observer, Supplier<CompletableFuture<T>> call, Function<? super T, R> response) {
         if (observer instanceof ServerCallStreamObserver<R> server) {
             // With a cancel handler, gRPC drops the response to a cancelled call and does not throw.
