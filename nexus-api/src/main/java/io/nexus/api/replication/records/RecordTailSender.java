@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * The server side of one Follow call. It streams this node's own record writes from a cursor, reports the replica's
- * state periodically, and responds to probes. All methods except {@link #wakeCallback}, {@link #open} and {@link #onProbe} run on
+ * state periodically, and responds to probes. All methods except {@link #wake}, {@link #open} and {@link #onProbe} run on
  * the serving thread.
  */
 final class RecordTailSender extends LiveStreamSender<RecordFrame> {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * batches of about 64 KiB at most.
  *
  * <p>A cursor that is ahead of the local replica is refused only after a second, because the follower may come from a
- * node that received the latest change sets slightly earlier. All methods except {@link #wakeCallback} run on the serving
+ * node that received the latest change sets slightly earlier. All methods except {@link #wake} run on the serving
  * thread.
  */
 final class TailSender extends LiveStreamSender<TailBatch> {
