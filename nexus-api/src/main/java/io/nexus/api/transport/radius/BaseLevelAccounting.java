@@ -34,8 +34,8 @@ import java.util.stream.Stream;
  *
  * <p>Start and Interim-Update renew the subscriber's leases, and allocate a reported address again if its lease has
  * expired. Stop releases them. Accounting-On and Accounting-Off release all leases of the BNG. A report releases only
- * leases that were allocated through its BNG, and a Stop never releases a permanent allocation. Only the leaders of the
- * affected pools are contacted, so an unavailable leader does not delay other pools.
+ * leases that were allocated through its BNG, and never a permanent allocation. Only the leaders of the affected pools
+ * are contacted, so an unavailable leader does not delay other pools.
  *
  * <p>Thread-safe, never blocks; futures fail with {@link io.nexus.api.error.ProblemException}.
  */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * fail with {@link io.nexus.api.error.ProblemException}.
  */
 public final class RadiusAccess {
-    /** No Stop follows a rejection, so a rollback goes on after the request's own deadline. */
+    /** No Stop follows a rejection, so a rollback continues after the request's deadline. */
     private static final long ROLLBACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The response waits this long for the rollback. */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Takes one accounting report to every pool in which its line has a lease, and to no other, so that an unavailable Raft
  * group holds up only its own subscribers.
  *
- * <p>The pools that the packet names, by address or Class, come first. Their answers identify the holder and the line, even
+ * <p>The pools that the packet names, by address or Class, come first. Their responses identify the holder and the line, even
  * under a rewritten name. The local replica then shows the line's other pools. If it shows fewer than the login asked for, a
  * linearizable lookup finds the rest. One round is in flight at a time, so the fields need no lock.
  */
@@ -53,7 +53,7 @@ final class ReportDelivery {
     private final Map<Integer, Long> classUnitByInstance = new HashMap<>();
     private final Map<String, CompletableFuture<Reported>> sent = new LinkedHashMap<>();
 
-    /** A pool that the packet names remembers the Stop of its session, or failed to say. */
+    /** A pool that the packet names remembers the Stop of its session, or did not respond. */
     private boolean mayBeLate;
 
     record Packet(
@@ -80,8 +80,8 @@ final class ReportDelivery {
         return matches()
                 .thenCompose(anchors -> holder(subscriber, anchors).thenCompose(holder -> {
                     mayBeLate = sent.values().stream()
-                            .anyMatch(answer -> answer.isCompletedExceptionally()
-                                    || answer.join().isLate());
+                            .anyMatch(result -> result.isCompletedExceptionally()
+                                    || result.join().isLate());
                     holder.leases().forEach(unit -> sendToOtherLease(unit, anchors));
                     return matches();
                 }))
@@ -176,8 +176,8 @@ final class ReportDelivery {
         }
         SessionReport report = anchor == null ? packet.report : resolved(anchor);
         return lookups.bySubscriber(report.subscriber(), null, LINEARIZABLE, Futures.share(deadlineNanos, 4))
-                .thenAccept(answer ->
-                        answer.holdings().forEach(view -> send(view.allocation().poolId(), report)))
+                .thenAccept(result ->
+                        result.holdings().forEach(view -> send(view.allocation().poolId(), report)))
                 .exceptionally(thrown -> null);
     }
 
