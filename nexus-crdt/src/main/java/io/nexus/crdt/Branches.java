@@ -14,7 +14,7 @@ public record Branches(List<Branch> forks) {
     public static final Branches NONE = new Branches(List.of());
 
     /** Every later incarnation begins with a fork. */
-    private static final int FIRST = 1;
+    private static final int FIRST_INCARNATION = 1;
 
     /**
      * One incarnation that began with a fork.
@@ -66,10 +66,10 @@ public record Branches(List<Branch> forks) {
      * one that the stream went on without.
      */
     public long validUpTo(int incarnation) {
-        boolean isLeftOut = incarnation > FIRST
+        boolean isAbandoned = incarnation > FIRST_INCARNATION
                 && incarnation < newest()
                 && forks.stream().noneMatch(fork -> fork.incarnation == incarnation);
-        return isLeftOut ? -1 : smallestForkAfter(incarnation);
+        return isAbandoned ? -1 : smallestForkAfter(incarnation);
     }
 
     private long smallestForkAfter(int incarnation) {
@@ -86,12 +86,13 @@ public record Branches(List<Branch> forks) {
     }
 
     /** True if a copy there has nothing that the stream went on without, as far as this table knows. */
-    public boolean keeps(Cursor copy) {
-        return (copy.incarnation() > newest() || isOfHistory(copy)) && valid(copy.incarnation(), copy.seq());
+    public boolean keeps(Cursor replica) {
+        return (replica.incarnation() > newest() || isOnKnownBranch(replica))
+                && valid(replica.incarnation(), replica.seq());
     }
 
-    private boolean isOfHistory(Cursor copy) {
-        return copy.incarnation() <= FIRST || knows(copy);
+    private boolean isOnKnownBranch(Cursor replica) {
+        return replica.incarnation() <= FIRST_INCARNATION || containsFork(replica);
     }
 
     /**
@@ -99,32 +100,34 @@ public record Branches(List<Branch> forks) {
      * knows: then it may go on with the steps after its position.
      */
     public boolean leads(Cursor older, Cursor newer) {
-        boolean onward = older.incarnation() == newer.incarnation()
+        boolean onPath = older.incarnation() == newer.incarnation()
                 ? older.nonce() == newer.nonce()
-                : older.incarnation() < newer.incarnation() && knows(newer) && validUntil(older, newer);
-        return older.stream() == newer.stream() && onward && older.seq() <= newer.seq();
+                : older.incarnation() < newer.incarnation() && containsFork(newer) && isBeforeAllForks(older, newer);
+        return older.stream() == newer.stream() && onPath && older.seq() <= newer.seq();
     }
 
-    /** Whether a store at {@code here}, with this table, reflects the write that the token names. */
-    public Coverage covers(Token token, Position here) {
-        if (token.stream() != here.stream()) {
-            throw new IllegalArgumentException("a token of stream " + token.stream() + ", asked of " + here.stream());
+    /** Whether a store at {@code current}, with this table, reflects the write that the token names. */
+    public Coverage covers(Token token, Position current) {
+        if (token.stream() != current.stream()) {
+            throw new IllegalArgumentException(
+                    "a token of stream " + token.stream() + ", asked of " + current.stream());
         }
         if (!valid(token.incarnation(), token.seq())) {
             return Coverage.LOST;
         }
-        boolean decidable = token.incarnation() == here.incarnation()
-                || (token.incarnation() < here.incarnation() && knows(Cursor.at(here)));
-        return decidable && here.seq() >= token.seq() ? Coverage.SATISFIED : Coverage.NOT_YET;
+        boolean decidable = token.incarnation() == current.incarnation()
+                || (token.incarnation() < current.incarnation() && containsFork(Cursor.at(current)));
+        return decidable && current.seq() >= token.seq() ? Coverage.SATISFIED : Coverage.NOT_YET;
     }
 
     /** The fork that this cursor's incarnation began with is in the table. */
-    private boolean knows(Cursor of) {
-        return forks.stream().anyMatch(fork -> fork.incarnation == of.incarnation() && fork.nonce == of.nonce());
+    private boolean containsFork(Cursor cursor) {
+        return forks.stream()
+                .anyMatch(fork -> fork.incarnation == cursor.incarnation() && fork.nonce == cursor.nonce());
     }
 
-    private boolean validUntil(Cursor older, Cursor newer) {
-        return isOfHistory(older)
+    private boolean isBeforeAllForks(Cursor older, Cursor newer) {
+        return isOnKnownBranch(older)
                 && forks.stream()
                         .filter(fork ->
                                 fork.incarnation > older.incarnation() && fork.incarnation <= newer.incarnation())

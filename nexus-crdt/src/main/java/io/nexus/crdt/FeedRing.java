@@ -19,16 +19,16 @@ public final class FeedRing {
     public static final int DEFAULT_STEPS = 16_384;
 
     /** What a step takes besides its bytes. */
-    private static final long SLOT_BYTES = 100;
+    private static final long SLOT_OVERHEAD_BYTES = 100;
 
     private final long bytesMax;
     private final int stepsMax;
     private final SpareBytes spare;
     /** The steps after these are to be kept; one number for each copy that is being made. */
-    private final List<Long> kept = new ArrayList<>();
+    private final List<Long> pinnedSeqs = new ArrayList<>();
 
     private Slot[] slots;
-    private long lent;
+    private long borrowedBytes;
     private @Nullable Cursor head;
     private Branches branches = Branches.NONE;
     private long count;
@@ -87,11 +87,11 @@ public final class FeedRing {
 
     /** Somebody copies the stream as it is at this step or later: what follows stays, until {@link #letGo} of the same. */
     public synchronized void keepAfter(long seq) {
-        kept.add(seq);
+        pinnedSeqs.add(seq);
     }
 
     public synchronized void letGo(long seq) {
-        kept.remove(Long.valueOf(seq));
+        pinnedSeqs.remove(Long.valueOf(seq));
         makeRoom(0, 0);
     }
 
@@ -118,7 +118,7 @@ public final class FeedRing {
     public Window read(Cursor after, int bytesLimit) {
         List<Slot> picked = new ArrayList<>();
         synchronized (this) {
-            Verdict verdict = judge(after);
+            Verdict verdict = checkCursor(after);
             if (verdict != Verdict.STEPS) {
                 return new Window(verdict, List.of(), after);
             }
@@ -136,7 +136,7 @@ public final class FeedRing {
         return new Window(Verdict.STEPS, steps, picked.isEmpty() ? after : picked.get(picked.size() - 1).at);
     }
 
-    private Verdict judge(Cursor after) {
+    private Verdict checkCursor(Cursor after) {
         if (head == null) {
             return Verdict.NOT_HERE;
         }
@@ -156,21 +156,21 @@ public final class FeedRing {
         }
         if (count + steps > slots.length) {
             resize(2 * slots.length);
-        } else if (lent == 0 && slots.length > stepsMax) {
+        } else if (borrowedBytes == 0 && slots.length > stepsMax) {
             resize(stepsMax);
         }
     }
 
     /** Also true if what is too much is lent, because somebody will ask for the oldest step. */
     private boolean hasRoom(int steps, long size) {
-        long tooMuch = count == 0
+        long excessBytes = count == 0
                 ? 0
-                : Math.max(0, bytes + size - bytesMax) + SLOT_BYTES * Math.max(0, count + steps - stepsMax);
-        boolean needed = head != null && kept.contains(head.seq() - count);
-        if (tooMuch > 0 && !needed || !spare.change(lent, tooMuch)) {
+                : Math.max(0, bytes + size - bytesMax) + SLOT_OVERHEAD_BYTES * Math.max(0, count + steps - stepsMax);
+        boolean oldestIsPinned = head != null && pinnedSeqs.contains(head.seq() - count);
+        if (excessBytes > 0 && !oldestIsPinned || !spare.tryResize(borrowedBytes, excessBytes)) {
             return false;
         }
-        lent = tooMuch;
+        borrowedBytes = excessBytes;
         return true;
     }
 

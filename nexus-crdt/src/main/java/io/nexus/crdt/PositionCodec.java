@@ -19,7 +19,7 @@ public final class PositionCodec {
         if (bytes.length != BYTES) {
             throw new CorruptBytes("position of " + bytes.length + " bytes");
         }
-        return take(ByteBuffer.wrap(bytes));
+        return read(ByteBuffer.wrap(bytes));
     }
 
     static void put(ByteBuffer out, Position position) {
@@ -35,7 +35,7 @@ public final class PositionCodec {
                 .putLong(position.live());
     }
 
-    static Position take(ByteBuffer in) {
+    static Position read(ByteBuffer in) {
         return new Position(
                 in.getShort() & 0xffff,
                 in.getInt(),

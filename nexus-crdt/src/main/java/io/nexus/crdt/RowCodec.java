@@ -35,7 +35,7 @@ public final class RowCodec {
 
     /** The inverse of encode. Throws {@link CorruptBytes} if the bytes are not whole rows. */
     public static List<RowChange> decode(byte[] bytes) {
-        return take(ByteBuffer.wrap(bytes));
+        return read(ByteBuffer.wrap(bytes));
     }
 
     static void put(ByteBuffer out, List<RowChange> rows) {
@@ -50,7 +50,7 @@ public final class RowCodec {
         }
     }
 
-    static List<RowChange> take(ByteBuffer in) {
+    static List<RowChange> read(ByteBuffer in) {
         List<RowChange> rows = new ArrayList<>();
         while (in.hasRemaining()) {
             byte[] key = bytes(in, Vint.get(in));

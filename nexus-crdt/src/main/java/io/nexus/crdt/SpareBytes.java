@@ -6,19 +6,19 @@ package io.nexus.crdt;
  */
 public final class SpareBytes {
     private final long bytesMax;
-    private long lent;
+    private long borrowedBytes;
 
     public SpareBytes(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
     /** One ring needs {@code now} bytes instead of {@code before}; false if there are not so many: then nothing changes. */
-    synchronized boolean change(long before, long now) {
-        long wanted = lent - before + now;
+    synchronized boolean tryResize(long before, long now) {
+        long wanted = borrowedBytes - before + now;
         if (now > before && wanted > bytesMax) {
             return false;
         }
-        lent = wanted;
+        borrowedBytes = wanted;
         return true;
     }
 }

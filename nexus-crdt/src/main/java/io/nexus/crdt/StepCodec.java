@@ -10,13 +10,13 @@ import java.util.zip.CRC32C;
  */
 public final class StepCodec {
     static final byte VERSION = 1;
-    private static final int HEAD = 1 + PositionCodec.BYTES;
-    private static final int CRC = 4;
+    private static final int HEADER_BYTES = 1 + PositionCodec.BYTES;
+    private static final int CRC_BYTES = 4;
 
     private StepCodec() {}
 
     public static int size(Step step) {
-        return HEAD + RowCodec.size(step.changes()) + CRC;
+        return HEADER_BYTES + RowCodec.size(step.changes()) + CRC_BYTES;
     }
 
     public static byte[] encode(Step step) {
@@ -31,26 +31,26 @@ public final class StepCodec {
 
     /** The inverse of encode. Throws {@link CorruptBytes} if the bytes are cut short, changed, or of another version. */
     public static Step decode(byte[] bytes) {
-        if (bytes.length < HEAD + CRC) {
+        if (bytes.length < HEADER_BYTES + CRC_BYTES) {
             throw new CorruptBytes("step of " + bytes.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (in.getInt(bytes.length - CRC) != crc(bytes)) {
+        if (in.getInt(bytes.length - CRC_BYTES) != crc(bytes)) {
             throw new CorruptBytes("step with a wrong checksum");
         }
-        in.limit(bytes.length - CRC);
+        in.limit(bytes.length - CRC_BYTES);
         byte version = in.get();
         if (version != VERSION) {
             throw new CorruptBytes("step of version " + version + ", known is " + VERSION);
         }
-        Position after = PositionCodec.take(in);
-        List<RowChange> changes = RowCodec.take(in);
+        Position after = PositionCodec.read(in);
+        List<RowChange> changes = RowCodec.read(in);
         return new Step(after, changes);
     }
 
     private static int crc(byte[] bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length - CRC);
+        crc.update(bytes, 0, bytes.length - CRC_BYTES);
         return (int) crc.getValue();
     }
 }

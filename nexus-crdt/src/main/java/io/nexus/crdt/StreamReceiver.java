@@ -27,40 +27,40 @@ public final class StreamReceiver {
     private final Set<ReceiverRule> rules;
     private final Transfer transfer;
     private final Set<String> tooOld = new HashSet<>();
-    private final OwnCopy copy;
+    private final ReplicaStatus replica;
     private @Nullable Upstream upstream;
-    private boolean asked;
+    private boolean subscriptionPending;
 
     /**
      * @param position of the store, or the start of the stream if the store is empty
-     * @param tables tells the fork table that a step writes; null if it writes none
+     * @param forkTableOf tells the fork table that a step writes; null if it writes none
      */
-    public StreamReceiver(Position position, Function<Step, @Nullable Branches> tables) {
-        this(position, tables, EnumSet.allOf(ReceiverRule.class));
+    public StreamReceiver(Position position, Function<Step, @Nullable Branches> forkTableOf) {
+        this(position, forkTableOf, EnumSet.allOf(ReceiverRule.class));
     }
 
-    StreamReceiver(Position position, Function<Step, @Nullable Branches> tables, Set<ReceiverRule> rules) {
-        this.copy = new OwnCopy(position, tables, rules);
+    StreamReceiver(Position position, Function<Step, @Nullable Branches> forkTableOf, Set<ReceiverRule> rules) {
+        this.replica = new ReplicaStatus(position, forkTableOf, rules);
         this.rules = rules;
         this.transfer = new Transfer(rules.contains(ReceiverRule.ONE_SNAPSHOT));
     }
 
     public Position position() {
-        return copy.position;
+        return replica.position;
     }
 
     /** In step with an upstream as far as is known, and not suspect. */
     public boolean live() {
-        return copy.live && !copy.wrong() && !transfer.active();
+        return replica.live && !replica.needsRepair() && !transfer.active();
     }
 
     public boolean suspect() {
-        return copy.suspect;
+        return replica.suspect;
     }
 
     /** True while the copy is of an incarnation that the stream left, beyond the point where it left it. */
     public boolean superseded() {
-        return copy.superseded;
+        return replica.superseded;
     }
 
     /** The copy is being repaired or fetched whole. */
@@ -80,16 +80,16 @@ public final class StreamReceiver {
 
     /** Leaves the upstream there was. A peer known to be behind is not taken. */
     public List<Effect> upstreamChosen(Upstream chosen) {
-        List<Effect> effects = new ArrayList<>(leave());
+        List<Effect> effects = new ArrayList<>(dropUpstream());
         Cursor head = chosen.head();
-        Cursor here = copy.cursor();
-        boolean behind = head != null && head.sameBranch(here) && head.seq() < here.seq();
+        Cursor local = replica.cursor();
+        boolean behind = head != null && head.sameBranch(local) && head.seq() < local.seq();
         if (behind && rules.contains(ReceiverRule.NEVER_BEHIND)) {
             effects.add(new Effect.Discard(Effect.Why.PEER_BEHIND));
             return effects;
         }
         upstream = chosen;
-        if (copy.wrong()) {
+        if (replica.needsRepair()) {
             effects.addAll(reconcile(chosen));
         } else if (tooOld.contains(chosen.peer())) {
             effects.addAll(fetch(chosen));
@@ -101,7 +101,7 @@ public final class StreamReceiver {
 
     /** The upstream took the subscription and has nothing to send yet. */
     public List<Effect> accepted(String peer) {
-        return upstream != null && upstream.peer().equals(peer) && !transfer.active() ? inStep() : List.of();
+        return upstream != null && upstream.peer().equals(peer) && !transfer.active() ? markCaughtUp() : List.of();
     }
 
     public List<Effect> step(String peer, Step step) {
@@ -112,20 +112,22 @@ public final class StreamReceiver {
             return discard(Effect.Why.NOT_UPSTREAM);
         }
         Position after = step.after();
-        if (rules.contains(ReceiverRule.BRANCH_CHECK) && !after.sameBranch(copy.position) && !copy.begins(step)) {
+        if (rules.contains(ReceiverRule.BRANCH_CHECK)
+                && !after.sameBranch(replica.position)
+                && !replica.startsNewIncarnation(step)) {
             return otherBranch(upstream, after);
         }
-        if (after.seq() <= copy.position.seq()) {
+        if (after.seq() <= replica.position.seq()) {
             return discard(Effect.Why.DUPLICATE);
         }
-        if (rules.contains(ReceiverRule.GAP_CHECK) && after.seq() != copy.position.seq() + 1) {
+        if (rules.contains(ReceiverRule.GAP_CHECK) && after.seq() != replica.position.seq() + 1) {
             return gap(upstream);
         }
-        copy.position = after;
+        replica.position = after;
         tooOld.clear();
         List<Effect> effects = new ArrayList<>();
         effects.add(new Effect.Apply(step));
-        effects.addAll(inStep());
+        effects.addAll(markCaughtUp());
         return effects;
     }
 
@@ -134,7 +136,7 @@ public final class StreamReceiver {
             return discard(Effect.Why.NOT_UPSTREAM);
         }
         return switch (verdict) {
-            case STEPS -> inStep();
+            case STEPS -> markCaughtUp();
             case TOO_OLD -> {
                 tooOld.add(peer);
                 yield detach(Effect.Why.TOO_OLD);
@@ -155,84 +157,88 @@ public final class StreamReceiver {
     }
 
     /** Rows of the catch-up under way, in ascending order of keys. */
-    public List<Effect> chunk(long ofSession, List<RowChange> rows) {
-        if (transfer.stale(ofSession, Transfer.Kind.FETCH)) {
+    public List<Effect> chunk(long transferId, List<RowChange> rows) {
+        if (transfer.stale(transferId, Transfer.Kind.FETCH)) {
             return discard(Effect.Why.OLD_SESSION);
         }
         if (!transfer.ascending(rows)) {
             return discard(Effect.Why.OUT_OF_ORDER);
         }
-        return List.of(new Effect.PutRows(ofSession, rows));
+        return List.of(new Effect.PutRows(transferId, rows));
     }
 
     /** All rows were sent; they are those of this position. */
-    public List<Effect> lastChunk(long ofSession, Position of) {
-        if (transfer.stale(ofSession, Transfer.Kind.FETCH)) {
+    public List<Effect> lastChunk(long transferId, Position sourcePosition) {
+        if (transfer.stale(transferId, Transfer.Kind.FETCH)) {
             return discard(Effect.Why.OLD_SESSION);
         }
-        return copy.mayBecome(of, memberUpstream())
-                ? List.of(new Effect.FinishCatchUp(ofSession, of))
+        return replica.mayBeReplacedBy(sourcePosition, upstreamIsVoter())
+                ? List.of(new Effect.FinishCatchUp(transferId, sourcePosition))
                 : refuse(Effect.Why.PEER_BEHIND);
     }
 
     /** The install became the segment, or the corrections were made and verified: the tail goes on from here. */
-    public List<Effect> installed(long ofSession, Position installed) {
-        if (transfer.stale(ofSession)) {
+    public List<Effect> installed(long transferId, Position installed) {
+        if (transfer.stale(transferId)) {
             return discard(Effect.Why.OLD_SESSION);
         }
-        copy.replaced(installed);
+        replica.replaced(installed);
         tooOld.clear();
         transfer.end();
         return upstream == null ? List.of(new Effect.ChooseUpstream(Effect.Why.DISCONNECTED)) : subscribe(upstream);
     }
 
     /** The call broke, was refused, or the rows did not match their digest. */
-    public List<Effect> catchUpFailed(long ofSession) {
-        return transfer.stale(ofSession, Transfer.Kind.FETCH) ? List.of() : detach(Effect.Why.CATCH_UP_FAILED);
+    public List<Effect> catchUpFailed(long transferId) {
+        return transfer.stale(transferId, Transfer.Kind.FETCH) ? List.of() : detach(Effect.Why.CATCH_UP_FAILED);
     }
 
     /** The source of the repair told where its snapshot is. */
-    public List<Effect> repairOffered(long ofSession, Position of) {
-        if (transfer.stale(ofSession, Transfer.Kind.REPAIR)) {
+    public List<Effect> repairOffered(long transferId, Position sourcePosition) {
+        if (transfer.stale(transferId, Transfer.Kind.REPAIR)) {
             return discard(Effect.Why.OLD_SESSION);
         }
-        return copy.mayBecome(of, memberUpstream())
-                ? List.of(new Effect.ContinueRepair(ofSession))
+        return replica.mayBeReplacedBy(sourcePosition, upstreamIsVoter())
+                ? List.of(new Effect.ContinueRepair(transferId))
                 : refuse(Effect.Why.PEER_BEHIND);
     }
 
     /**
      * What differs is known.
      *
-     * @param of position that the copy has after the changes
+     * @param sourcePosition position that the copy has after the changes
      * @param ownIntact this copy's rows are what its own position says: then only a member's word, or a newer
      *     incarnation, is better than its own
      */
-    public List<Effect> repairFound(long ofSession, Position of, boolean ownIntact, List<RowChange> changes) {
-        if (transfer.stale(ofSession, Transfer.Kind.REPAIR)) {
+    public List<Effect> repairFound(
+            long transferId, Position sourcePosition, boolean ownIntact, List<RowChange> changes) {
+        if (transfer.stale(transferId, Transfer.Kind.REPAIR)) {
             return discard(Effect.Why.OLD_SESSION);
         }
-        if (!copy.mayBecome(of, memberUpstream())) {
+        if (!replica.mayBeReplacedBy(sourcePosition, upstreamIsVoter())) {
             return refuse(Effect.Why.PEER_BEHIND);
         }
-        boolean better = memberUpstream() || !ownIntact || of.incarnation() > copy.position.incarnation();
-        return better ? List.of(new Effect.Correct(ofSession, of, changes)) : refuse(Effect.Why.UNDECIDED);
+        boolean sourceIsAuthoritative =
+                upstreamIsVoter() || !ownIntact || sourcePosition.incarnation() > replica.position.incarnation();
+        return sourceIsAuthoritative
+                ? List.of(new Effect.Correct(transferId, sourcePosition, changes))
+                : refuse(Effect.Why.UNDECIDED);
     }
 
     /** @param ownIntact this copy's rows are what its position says */
-    public List<Effect> repairFailed(long ofSession, RepairFailure failure, boolean ownIntact) {
+    public List<Effect> repairFailed(long transferId, RepairFailure failure, boolean ownIntact) {
         Upstream from = upstream;
-        if (transfer.stale(ofSession, Transfer.Kind.REPAIR) || from == null) {
+        if (transfer.stale(transferId, Transfer.Kind.REPAIR) || from == null) {
             return List.of();
         }
         return switch (failure) {
             case TOO_MUCH, MISFIT -> fetch(from);
             case SOURCE_WRONG -> {
-                copy.suspect &= !ownIntact; // the step that did not add up was the source's fault
+                replica.suspect &= !ownIntact; // the step that did not add up was the source's fault
                 yield detach(Effect.Why.PEER_WRONG);
             }
             case BROKEN -> {
-                copy.repairFailed();
+                replica.repairFailed();
                 yield detach(Effect.Why.REPAIR_FAILED);
             }
         };
@@ -240,7 +246,7 @@ public final class StreamReceiver {
 
     /** A recount of the rows, or a member with equal position, says that this copy is wrong. */
     public List<Effect> foundWrong() {
-        return copy.suspect || transfer.active() ? List.of() : distrust(Effect.Why.DIGEST);
+        return replica.suspect || transfer.active() ? List.of() : markSuspect(Effect.Why.DIGEST);
     }
 
     /**
@@ -249,101 +255,101 @@ public final class StreamReceiver {
      * @param stored where the store still is
      */
     public List<Effect> digestMismatch(Position stored) {
-        copy.position = stored;
-        return distrust(Effect.Why.DIGEST);
+        replica.position = stored;
+        return markSuspect(Effect.Why.DIGEST);
     }
 
-    private List<Effect> otherBranch(Upstream from, Position theirs) {
-        if (theirs.incarnation() < copy.position.incarnation()) {
+    private List<Effect> otherBranch(Upstream from, Position remote) {
+        if (remote.incarnation() < replica.position.incarnation()) {
             return detach(Effect.Why.OLD_BRANCH);
         }
-        if (theirs.incarnation() > copy.position.incarnation()) {
+        if (remote.incarnation() > replica.position.incarnation()) {
             // Further on: perhaps only the step between was lost. The sender knows whether we are on its way.
-            return theirs.seq() > copy.position.seq() + 1 ? gap(from) : supersede(from);
+            return remote.seq() > replica.position.seq() + 1 ? gap(from) : supersede(from);
         }
         // One incarnation, two histories: somebody's store is not of this log.
-        return from.member() ? distrust(Effect.Why.OTHER_BRANCH) : detach(Effect.Why.OTHER_BRANCH);
+        return from.member() ? markSuspect(Effect.Why.OTHER_BRANCH) : detach(Effect.Why.OTHER_BRANCH);
     }
 
     private List<Effect> supersede(Upstream from) {
-        copy.superseded = true;
-        return with(new Effect.MarkSuperseded(), reconcile(from));
+        replica.superseded = true;
+        return prepend(new Effect.MarkSuperseded(), reconcile(from));
     }
 
     private List<Effect> reconcile(Upstream from) {
-        if (copy.repairedInVain()) {
+        if (replica.repairAttemptsExhausted()) {
             return fetch(from);
         }
-        copy.live = false;
+        replica.live = false;
         return List.of(new Effect.StartRepair(transfer.begin(Transfer.Kind.REPAIR), from.peer()));
     }
 
     private List<Effect> gap(Upstream from) {
-        if (asked) {
+        if (subscriptionPending) {
             return discard(Effect.Why.GAP); // sent before the peer heard of the new cursor
         }
-        return with(new Effect.Discard(Effect.Why.GAP), subscribe(from));
+        return prepend(new Effect.Discard(Effect.Why.GAP), subscribe(from));
     }
 
-    private List<Effect> distrust(Effect.Why why) {
-        copy.suspect = true;
-        copy.live = false;
-        return with(new Effect.MarkSuspect(why), detach(why));
+    private List<Effect> markSuspect(Effect.Why reason) {
+        replica.suspect = true;
+        replica.live = false;
+        return prepend(new Effect.MarkSuspect(reason), detach(reason));
     }
 
-    private List<Effect> inStep() {
-        asked = false;
-        if (copy.live || copy.wrong()) {
+    private List<Effect> markCaughtUp() {
+        subscriptionPending = false;
+        if (replica.live || replica.needsRepair()) {
             return List.of();
         }
-        copy.live = true;
+        replica.live = true;
         return List.of(new Effect.MarkLive());
     }
 
     private List<Effect> fetch(Upstream from) {
-        copy.live = false;
+        replica.live = false;
         return List.of(new Effect.StartCatchUp(transfer.begin(Transfer.Kind.FETCH), from.peer()));
     }
 
     private List<Effect> subscribe(Upstream to) {
-        asked = true;
-        return List.of(new Effect.Subscribe(to.peer(), copy.cursor()));
+        subscriptionPending = true;
+        return List.of(new Effect.Subscribe(to.peer(), replica.cursor()));
     }
 
-    private List<Effect> detach(Effect.Why why) {
-        List<Effect> effects = new ArrayList<>(leave());
-        effects.add(new Effect.ChooseUpstream(why));
+    private List<Effect> detach(Effect.Why reason) {
+        List<Effect> effects = new ArrayList<>(dropUpstream());
+        effects.add(new Effect.ChooseUpstream(reason));
         return effects;
     }
 
-    private List<Effect> refuse(Effect.Why why) {
-        return with(new Effect.Discard(why), detach(why));
+    private List<Effect> refuse(Effect.Why reason) {
+        return prepend(new Effect.Discard(reason), detach(reason));
     }
 
-    private List<Effect> leave() {
-        Upstream left = upstream;
-        if (left == null) {
+    private List<Effect> dropUpstream() {
+        Upstream previous = upstream;
+        if (previous == null) {
             return List.of();
         }
         boolean active = transfer.active();
         upstream = null;
         transfer.end();
-        copy.live = false;
-        return List.of(active ? new Effect.AbandonCatchUp(transfer.session()) : new Effect.Unsubscribe(left.peer()));
+        replica.live = false;
+        return List.of(active ? new Effect.AbandonCatchUp(transfer.id()) : new Effect.Unsubscribe(previous.peer()));
     }
 
-    private boolean memberUpstream() {
+    private boolean upstreamIsVoter() {
         return upstream != null && upstream.member();
     }
 
-    private static List<Effect> with(Effect first, List<Effect> rest) {
+    private static List<Effect> prepend(Effect first, List<Effect> rest) {
         List<Effect> effects = new ArrayList<>();
         effects.add(first);
         effects.addAll(rest);
         return effects;
     }
 
-    private static List<Effect> discard(Effect.Why why) {
-        return List.of(new Effect.Discard(why));
+    private static List<Effect> discard(Effect.Why reason) {
+        return List.of(new Effect.Discard(reason));
     }
 }

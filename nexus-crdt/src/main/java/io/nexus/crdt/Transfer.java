@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The repair or the catch-up that a receiver has under way, at most one; what belongs to an earlier one is stale. */
 final class Transfer {
-    private final boolean oneSnapshot;
+    private final boolean checkId;
     private @Nullable Kind kind;
-    private long session;
+    private long id;
     private byte @Nullable [] lastKey;
 
     enum Kind {
@@ -16,15 +16,15 @@ final class Transfer {
         FETCH
     }
 
-    Transfer(boolean oneSnapshot) {
-        this.oneSnapshot = oneSnapshot;
+    Transfer(boolean checkId) {
+        this.checkId = checkId;
     }
 
-    long begin(Kind of) {
-        session++;
-        kind = of;
+    long begin(Kind newKind) {
+        id++;
+        kind = newKind;
         lastKey = null;
-        return session;
+        return id;
     }
 
     void end() {
@@ -35,16 +35,16 @@ final class Transfer {
         return kind != null;
     }
 
-    long session() {
-        return session;
+    long id() {
+        return id;
     }
 
-    boolean stale(long ofSession, Kind expected) {
-        return kind != expected || stale(ofSession);
+    boolean stale(long transferId, Kind expected) {
+        return kind != expected || stale(transferId);
     }
 
-    boolean stale(long ofSession) {
-        return kind == null || (oneSnapshot && ofSession != session);
+    boolean stale(long transferId) {
+        return kind == null || (checkId && transferId != id);
     }
 
     boolean ascending(List<RowChange> rows) {

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * end, for all origins together: a revision that was replaced at the source is not among those of its own origin.
  */
 public final class CatchUp {
-    private static final int PAGE = 256;
+    private static final int PAGE_SIZE = 256;
 
     private final RecordReplica replica;
     private final Kind kind;
     private final RecordState source;
-    private final VersionVector had;
-    private final Correction correction;
+    private final VersionVector initialVector;
+    private final RecordCorrector correction;
     private String lastKey = "";
 
     /** What the source sends. */
@@ -35,14 +35,14 @@ public final class CatchUp {
         this.replica = replica;
         this.kind = kind;
         this.source = source;
-        this.had = replica.state().vector();
-        this.correction = new Correction(replica, source.vector());
+        this.initialVector = replica.state().vector();
+        this.correction = new RecordCorrector(replica, source.vector());
     }
 
     /** False if one is stamped too far in the future: give up, and come back later. */
     public boolean chunk(List<Revision> revisions, long nowMillis) {
         boolean accepted = true;
-        replica.draft().ahead(source.vector().join(source.ahead()));
+        replica.pendingBatch().ahead(source.vector().join(source.ahead()));
         for (Revision revision : revisions) {
             if (!replica.clock().accepts(revision.hlc(), nowMillis)) {
                 accepted = false;
@@ -53,7 +53,7 @@ public final class CatchUp {
                 lastKey = revision.key();
             }
             if (kind == Kind.CORRECTION) {
-                correction.take(revision, nowMillis);
+                correction.apply(revision, nowMillis);
             } else if (kind == Kind.UNION) {
                 replica.mergeAnyway(revision, nowMillis);
             } else {
@@ -71,28 +71,31 @@ public final class CatchUp {
      *     may be older than tombstones that the others dropped meanwhile: as new writes everybody takes them alike.
      */
     public List<Revision> finish(long nowMillis) {
-        List<Revision> again = new ArrayList<>();
+        List<Revision> rewritten = new ArrayList<>();
         if (kind == Kind.ABSENCE) {
             deleteAbsent(null);
             replica.clock().observe(source.clock(), nowMillis);
-            unknownToSource(had, lost -> again.add(replica.write(lost.key(), lost.value(), nowMillis)));
+            forEachUnknownToSource(
+                    initialVector, lost -> rewritten.add(replica.write(lost.key(), lost.value(), nowMillis)));
         }
         if (kind == Kind.CORRECTION) {
             deleteAbsent(null);
         }
         if (kind != Kind.NEWS) {
-            replica.draft().collected(source.collected());
+            replica.pendingBatch().collected(source.collected());
         }
-        replica.draft().advance(source.vector());
-        replica.commit(!again.isEmpty());
-        return again;
+        replica.pendingBatch().advance(source.vector());
+        replica.commit(!rewritten.isEmpty());
+        return rewritten;
     }
 
-    private void unknownToSource(VersionVector mine, Consumer<Revision> each) {
+    private void forEachUnknownToSource(VersionVector localVector, Consumer<Revision> action) {
         try (RecordSnapshot snapshot = replica.store().snapshot()) {
             RecordSnapshot.Cursor cursor = snapshot.beyond(source.vector());
-            for (List<Revision> page = cursor.next(PAGE); !page.isEmpty(); page = cursor.next(PAGE)) {
-                page.stream().filter(revision -> mine.covers(revision.dot())).forEach(each);
+            for (List<Revision> page = cursor.next(PAGE_SIZE); !page.isEmpty(); page = cursor.next(PAGE_SIZE)) {
+                page.stream()
+                        .filter(revision -> localVector.covers(revision.dot()))
+                        .forEach(action);
             }
         }
     }
@@ -102,15 +105,15 @@ public final class CatchUp {
         List<Revision> page;
         String from = lastKey;
         do {
-            page = replica.store().range(from, before, PAGE);
-            for (Revision here : page) {
+            page = replica.store().range(from, before, PAGE_SIZE);
+            for (Revision local : page) {
                 if (kind == Kind.CORRECTION) {
-                    correction.absent(here);
-                } else if (source.vector().covers(here.dot())) {
-                    replica.draft().replace(here, null);
+                    correction.removeAbsent(local);
+                } else if (source.vector().covers(local.dot())) {
+                    replica.pendingBatch().replace(local, null);
                 }
-                from = here.key();
+                from = local.key();
             }
-        } while (page.size() == PAGE);
+        } while (page.size() == PAGE_SIZE);
     }
 }

@@ -8,27 +8,27 @@ import java.util.List;
  */
 public final class Difference implements AutoCloseable {
     private final RecordSnapshot snapshot;
-    private final RecordSnapshot.Cursor rest;
+    private final RecordSnapshot.Cursor remaining;
     private final Bookmark during;
     private final RecentChanges.Place end;
-    private List<Revision> gone;
+    private List<Revision> droppedTombstones;
 
-    Difference(Bookmark from, List<Revision> gone, RecordSnapshot snapshot, RecentChanges.Place end) {
+    Difference(Bookmark from, List<Revision> droppedTombstones, RecordSnapshot snapshot, RecentChanges.Place end) {
         this.snapshot = snapshot;
-        this.rest = snapshot.beyond(from.seen());
+        this.remaining = snapshot.beyond(from.seen());
         this.during = new Bookmark(from.seen(), end.bookmark().perhaps());
         this.end = end;
-        this.gone = gone;
+        this.droppedTombstones = droppedTombstones;
     }
 
     /** The next ones, tombstones among them: at least one, then about as many as fit in so many bytes; empty at the end. */
     public List<Revision> next(int bytesMax) {
-        if (!gone.isEmpty()) {
-            List<Revision> first = gone;
-            gone = List.of();
+        if (!droppedTombstones.isEmpty()) {
+            List<Revision> first = droppedTombstones;
+            droppedTombstones = List.of();
             return first;
         }
-        return rest.next(bytesMax);
+        return remaining.next(bytesMax);
     }
 
     /** Of who was told a part of it. */

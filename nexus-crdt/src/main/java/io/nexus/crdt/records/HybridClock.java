@@ -9,7 +9,7 @@ public final class HybridClock {
     private final long offsetMaxMillis;
     private long last;
     /** Milliseconds; {@link Long#MAX_VALUE}: nothing was forgotten. */
-    private long forgotUntil = Long.MAX_VALUE;
+    private long stateLostUntilMillis = Long.MAX_VALUE;
 
     /**
      * @param offsetMaxMillis how far clocks of two nodes may be apart
@@ -28,8 +28,8 @@ public final class HybridClock {
     /** A new stamp. */
     public long next(long nowMillis) {
         if (forgetful()) {
-            observe(Hlc.ofMillis(Math.min(forgotUntil, nowMillis) + offsetMaxMillis + 1));
-            forgotUntil = Long.MAX_VALUE;
+            observe(Hlc.ofMillis(Math.min(stateLostUntilMillis, nowMillis) + offsetMaxMillis + 1));
+            stateLostUntilMillis = Long.MAX_VALUE;
         }
         last = Math.max(last + 1, Hlc.ofMillis(nowMillis));
         return last;
@@ -59,11 +59,11 @@ public final class HybridClock {
      * from now on. If its clock is earlier at its next write, it was wrong until then, and that moment counts.
      */
     public void forgot(long untilMillis) {
-        forgotUntil = untilMillis;
+        stateLostUntilMillis = untilMillis;
     }
 
     /** It has given no stamp since it may have forgotten some. */
     public boolean forgetful() {
-        return forgotUntil != Long.MAX_VALUE;
+        return stateLostUntilMillis != Long.MAX_VALUE;
     }
 }

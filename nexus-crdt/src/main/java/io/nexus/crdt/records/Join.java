@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  */
 public record Join(Revision winner, @Nullable Revision loser, boolean concurrent) {
 
-    static Join of(@Nullable Revision here, Revision incoming, Comparator<Revision> order) {
-        if (here == null) {
+    static Join of(@Nullable Revision local, Revision incoming, Comparator<Revision> order) {
+        if (local == null) {
             return new Join(incoming, null, false);
         }
-        VersionVector seen = here.context().join(incoming.context());
-        if (here.dot().equals(incoming.dot())) {
-            return new Join(here.withContext(seen), null, false);
+        VersionVector seen = local.context().join(incoming.context());
+        if (local.dot().equals(incoming.dot())) {
+            return new Join(local.withContext(seen), null, false);
         }
-        boolean newer = order.compare(incoming, here) > 0;
-        Revision winner = newer ? incoming : here;
-        Revision loser = newer ? here : incoming;
+        boolean newer = order.compare(incoming, local) > 0;
+        Revision winner = newer ? incoming : local;
+        Revision loser = newer ? local : incoming;
         boolean concurrent = !winner.knew(loser.dot()) && !loser.knew(winner.dot());
         return new Join(winner.withContext(seen.with(loser.dot())), loser, concurrent);
     }

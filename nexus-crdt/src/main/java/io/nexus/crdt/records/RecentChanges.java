@@ -22,11 +22,11 @@ public final class RecentChanges {
     private static final int CHANGES_MAX = 8_192;
     private static final long BYTES_MAX = 8L << 20;
     /** A place between two bookmarks is told a little again elsewhere. */
-    private static final int BOOKMARK_EVERY = 64;
+    private static final int CHANGES_PER_BOOKMARK = 64;
 
-    private static final int DROPPED_MAX = 8_192;
+    private static final int MAX_DROPPED_TOMBSTONES = 8_192;
     /** Who lacks more writes had better read everything. */
-    private static final long WRITES_MAX = 100_000;
+    private static final long MAX_MISSING_WRITES = 100_000;
 
     private final Map<Long, Change> changes = new HashMap<>();
     private final NavigableMap<Long, Bookmark> bookmarks = new TreeMap<>();
@@ -72,7 +72,7 @@ public final class RecentChanges {
     public synchronized void add(RecordBatch batch) {
         VersionVector traced = state.collected();
         for (Change change : batch.changes()) {
-            if (seen(change)) {
+            if (isVisibleToReaders(change)) {
                 append(change);
             }
             Revision before = change.before();
@@ -88,11 +88,11 @@ public final class RecentChanges {
             forgotten = state.collected();
         }
         forgetOldest();
-        mark();
+        updateBookmarks();
     }
 
     /** Readers do not see tombstones, and what only learnt what it knew is the same as before. */
-    private static boolean seen(Change change) {
+    private static boolean isVisibleToReaders(Change change) {
         Revision before = live(change.before());
         Revision after = live(change.after());
         return before == null ? after != null : after == null || !after.dot().equals(before.dot());
@@ -127,17 +127,17 @@ public final class RecentChanges {
     }
 
     private void forgetOldest() {
-        while (dropped.size() > DROPPED_MAX) {
+        while (dropped.size() > MAX_DROPPED_TOMBSTONES) {
             Revision oldest = dropped.values().iterator().next();
             forgotten = forgotten.with(oldest.dot());
             dropped.remove(oldest.key());
         }
     }
 
-    private void mark() {
+    private void updateBookmarks() {
         long last = bookmarks.lastKey();
         Long previous = bookmarks.lowerKey(last);
-        if (previous != null && last - previous < BOOKMARK_EVERY) {
+        if (previous != null && last - previous < CHANGES_PER_BOOKMARK) {
             bookmarks.remove(last);
         }
         bookmarks.put(head, Bookmark.of(state));
@@ -195,7 +195,7 @@ public final class RecentChanges {
         for (Map.Entry<Origin, Long> entry : state.vector().seqs().entrySet()) {
             writes += Math.max(0, entry.getValue() - from.seen().seq(entry.getKey()));
         }
-        return writes <= WRITES_MAX && from.seen().covers(forgotten) ? Reach.YES : Reach.TOO_FAR;
+        return writes <= MAX_MISSING_WRITES && from.seen().covers(forgotten) ? Reach.YES : Reach.TOO_FAR;
     }
 
     /**
@@ -205,9 +205,9 @@ public final class RecentChanges {
      * @param now the replica's store as the last change that was added left it; closed with what is returned
      */
     public synchronized Difference difference(Bookmark from, RecordSnapshot now) {
-        List<Revision> gone = dropped.values().stream()
+        List<Revision> missedDeletions = dropped.values().stream()
                 .filter(tombstone -> !from.seen().covers(tombstone.dot()))
                 .toList();
-        return new Difference(from, gone, now, place(head));
+        return new Difference(from, missedDeletions, now, place(head));
     }
 }

@@ -32,12 +32,12 @@ public final class RecordReplica {
     private final Set<Rule> rules;
     private final Map<UUID, Statement> statements = new TreeMap<>();
     /** Who did since the last transfer began: others may have written what it brought after their last word. */
-    private final Set<UUID> spoken = new HashSet<>();
+    private final Set<UUID> reportedSinceTransfer = new HashSet<>();
 
     private Origin self;
-    private Draft draft;
-    private VersionVector frontier = VersionVector.EMPTY;
-    private boolean mayHaveForgotten;
+    private PendingBatch pending;
+    private VersionVector stableFrontier = VersionVector.EMPTY;
+    private boolean mayHaveLostState;
     private String collectedUpTo = "";
 
     /** The rules that tests switch off one by one, to see that the simulation notices. */
@@ -69,7 +69,7 @@ public final class RecordReplica {
         this.store = store;
         this.clock = clock;
         this.rules = rules;
-        this.draft = new Draft(store, clock);
+        this.pending = new PendingBatch(store, clock);
     }
 
     public Origin self() {
@@ -77,11 +77,11 @@ public final class RecordReplica {
     }
 
     public RecordState state() {
-        return draft.state();
+        return pending.state();
     }
 
     public Statement statement() {
-        return new Statement(self.node(), draft.state());
+        return new Statement(self.node(), pending.state());
     }
 
     /**
@@ -91,7 +91,7 @@ public final class RecordReplica {
      */
     public void renew(Origin fresh, long untilMillis) {
         self = fresh;
-        mayHaveForgotten = !draft.vector().isEmpty();
+        mayHaveLostState = !pending.vector().isEmpty();
         clock.forgot(untilMillis);
     }
 
@@ -104,7 +104,7 @@ public final class RecordReplica {
 
     /** The record as the next write will find it; null if it does not exist. */
     public @Nullable Revision current(String key) {
-        Revision revision = draft.get(key);
+        Revision revision = pending.get(key);
         return revision != null && revision.live() ? revision : null;
     }
 
@@ -114,7 +114,7 @@ public final class RecordReplica {
      * @param value null: delete
      */
     public Revision write(String key, byte @Nullable [] value, long nowMillis) {
-        return write(draft.get(key), key, value, clock.next(nowMillis));
+        return write(pending.get(key), key, value, clock.next(nowMillis));
     }
 
     /**
@@ -125,12 +125,13 @@ public final class RecordReplica {
      * @return null if there is something as new or newer, be it a deletion: then nothing is written
      */
     public @Nullable Revision restore(String key, byte[] value, long stamp, long nowMillis) {
-        Revision before = draft.get(key);
+        Revision before = pending.get(key);
         if (before != null && before.hlc() >= stamp) {
             return null;
         }
-        boolean isKnown = !mayHaveForgotten && draft.state().collected().isEmpty();
-        if (!isKnown || !clock.accepts(stamp, nowMillis)) {
+        boolean hasAllTombstones =
+                !mayHaveLostState && pending.state().collected().isEmpty();
+        if (!hasAllTombstones || !clock.accepts(stamp, nowMillis)) {
             return write(before, key, value, clock.next(nowMillis));
         }
         clock.observe(stamp); // another clock made it, and that may have been ahead of this one
@@ -139,23 +140,23 @@ public final class RecordReplica {
 
     private Revision write(@Nullable Revision before, String key, byte @Nullable [] value, long stamp) {
         int length = before == null ? 0 : before.length();
-        boolean turns = (length & 1) == 1 != (value != null);
-        Dot dot = new Dot(self, draft.vector().seq(self) + 1);
+        boolean togglesExistence = (length & 1) == 1 != (value != null);
+        Dot dot = new Dot(self, pending.vector().seq(self) + 1);
         VersionVector seen = before == null
                 ? VersionVector.EMPTY
-                : before.context().beyond(frontier).with(before.dot());
-        Revision written = new Revision(key, turns ? length + 1 : length, stamp, dot, seen, value);
-        draft.replace(before, written);
-        draft.advance(VersionVector.of(dot));
+                : before.context().beyond(stableFrontier).with(before.dot());
+        Revision written = new Revision(key, togglesExistence ? length + 1 : length, stamp, dot, seen, value);
+        pending.replace(before, written);
+        pending.advance(VersionVector.of(dot));
         return written;
     }
 
     /** @param durable needed before an own write is answered or sent */
     public void commit(boolean durable) {
-        RecordBatch batch = draft.batch();
+        RecordBatch batch = pending.batch();
         if (batch != null) {
             store.commit(batch, durable);
-            draft = new Draft(store, clock);
+            pending = new PendingBatch(store, clock);
         }
     }
 
@@ -168,7 +169,7 @@ public final class RecordReplica {
      */
     public Taken tail(Origin origin, long prev, List<Revision> revisions, long nowMillis) {
         Taken taken = Taken.APPLIED;
-        long at = draft.vector().seq(origin);
+        long at = pending.vector().seq(origin);
         if (prev > at && rules.contains(Rule.GAP_CHECK)) {
             return Taken.GAP;
         }
@@ -179,7 +180,7 @@ public final class RecordReplica {
                     break;
                 }
                 merge(revision, nowMillis);
-                draft.advance(VersionVector.of(revision.dot()));
+                pending.advance(VersionVector.of(revision.dot()));
             }
         }
         commit(false);
@@ -205,37 +206,37 @@ public final class RecordReplica {
 
     /** Begins to take another replica's revisions. More than one may be under way. */
     public CatchUp catchUp(CatchUp.Kind kind, RecordState source) {
-        spoken.clear();
+        reportedSinceTransfer.clear();
         return new CatchUp(this, kind, source);
     }
 
     /** A write that is in the vector was taken before, and what is not here any more was replaced or deleted. */
     void merge(Revision incoming, long nowMillis) {
-        if (!draft.vector().covers(incoming.dot())) {
+        if (!pending.vector().covers(incoming.dot())) {
             mergeAnyway(incoming, nowMillis);
         }
     }
 
     void mergeAnyway(Revision incoming, long nowMillis) {
         clock.observe(incoming.hlc());
-        Revision here = draft.get(incoming.key());
-        Join join = Join.of(here, incoming, rules.contains(Rule.STAMP_ORDER) ? Revision.ORDER : LENGTH_FIRST);
-        draft.replace(here, join.winner());
+        Revision local = pending.get(incoming.key());
+        Join join = Join.of(local, incoming, rules.contains(Rule.STAMP_ORDER) ? Revision.ORDER : LENGTH_FIRST);
+        pending.replace(local, join.winner());
         Revision loser = join.loser();
         if (join.concurrent() && loser != null) {
-            draft.conflict(
+            pending.conflict(
                     new Conflict(nowMillis, join.winner().hlc(), join.winner().dot(), loser));
         }
     }
 
     /** The rows are right, and came to so much more than the digest and the number that were kept: these follow. */
-    public void recounted(Digest more, long moreLive) {
-        draft.recounted(more, moreLive);
+    public void recounted(Digest digestDelta, long liveDelta) {
+        pending.recounted(digestDelta, liveDelta);
         commit(true);
     }
 
-    Draft draft() {
-        return draft;
+    PendingBatch pendingBatch() {
+        return pending;
     }
 
     RecordStore store() {
@@ -250,17 +251,17 @@ public final class RecordReplica {
 
     public void heard(Statement statement) {
         statements.put(statement.node(), statement);
-        spoken.add(statement.node());
+        reportedSinceTransfer.add(statement.node());
     }
 
     /** What another replica has and this one has not. */
     public VersionVector missing(Statement statement) {
-        return statement.state().vector().beyond(draft.vector());
+        return statement.state().vector().beyond(pending.vector());
     }
 
     /** The same writes made different content: one of the two is wrong. */
     public boolean diverges(Statement statement) {
-        RecordState mine = draft.state();
+        RecordState mine = pending.state();
         RecordState theirs = statement.state();
         return theirs.vector().equals(mine.vector())
                 && theirs.exact()
@@ -270,7 +271,7 @@ public final class RecordReplica {
 
     /** Others have writes of this node that it does not know: its disk was set back. */
     public boolean wasSetBack(Statement statement) {
-        return statement.state().vector().seq(self) > draft.vector().seq(self);
+        return statement.state().vector().seq(self) > pending.vector().seq(self);
     }
 
     /* --------------- tombstones --------------- */
@@ -283,16 +284,16 @@ public final class RecordReplica {
      * @return how many were dropped
      */
     public int collect(Set<UUID> others, int max, long nowMillis) {
-        boolean complete = learnFrontier(others);
+        boolean complete = updateStableFrontier(others);
         List<Revision> tombstones = store.tombstones(collectedUpTo, max);
         collectedUpTo = tombstones.size() < max ? "" : tombstones.get(max - 1).key();
         int dropped = 0;
         for (Revision tombstone : tombstones) {
-            boolean stable = complete && frontier.covers(tombstone.dot());
+            boolean stable = complete && stableFrontier.covers(tombstone.dot());
             boolean old = Hlc.millis(tombstone.hlc()) + BROKEN_TTL_MILLIS < nowMillis;
             if (rules.contains(Rule.STABLE_TOMBSTONES) ? stable : old) {
-                draft.replace(tombstone, null);
-                draft.collected(VersionVector.of(tombstone.dot()));
+                pending.replace(tombstone, null);
+                pending.collected(VersionVector.of(tombstone.dot()));
                 dropped++;
             }
         }
@@ -308,7 +309,7 @@ public final class RecordReplica {
      * @return what this node wrote again, durably
      */
     public List<Revision> adopt(Set<UUID> others, long nowMillis) {
-        if (draft.state().exact() || !spoken.containsAll(others) || !learnFrontier(others)) {
+        if (pending.state().exact() || !reportedSinceTransfer.containsAll(others) || !updateStableFrontier(others)) {
             return List.of();
         }
         List<Revision> adopted = new ArrayList<>();
@@ -316,29 +317,29 @@ public final class RecordReplica {
             RecordSnapshot.Cursor cursor = snapshot.all();
             for (List<Revision> page = cursor.next(PAGE_BYTES); !page.isEmpty(); page = cursor.next(PAGE_BYTES)) {
                 page.stream()
-                        .filter(revision -> !draft.vector().covers(revision.dot()))
-                        .forEach(loose -> adopted.add(write(loose.key(), loose.value(), nowMillis)));
+                        .filter(revision -> !pending.vector().covers(revision.dot()))
+                        .forEach(orphan -> adopted.add(write(orphan.key(), orphan.value(), nowMillis)));
             }
         }
-        draft.settled();
+        pending.clearAhead();
         commit(true);
         return adopted;
     }
 
     /** True if this replica has all that the others had when they last spoke. */
-    private boolean learnFrontier(Set<UUID> others) {
-        VersionVector common = draft.vector();
+    private boolean updateStableFrontier(Set<UUID> others) {
+        VersionVector common = pending.vector();
         boolean complete = true;
         for (UUID other : others) {
-            Statement said = statements.get(other);
-            if (said == null) {
-                frontier = VersionVector.EMPTY;
+            Statement reported = statements.get(other);
+            if (reported == null) {
+                stableFrontier = VersionVector.EMPTY;
                 return false;
             }
-            complete &= draft.vector().covers(said.state().vector());
-            common = common.meet(said.state().vector());
+            complete &= pending.vector().covers(reported.state().vector());
+            common = common.meet(reported.state().vector());
         }
-        frontier = common;
+        stableFrontier = common;
         statements.keySet().retainAll(others);
         return complete;
     }

@@ -59,9 +59,9 @@ public record Revision(String key, int length, long hlc, Dot dot, VersionVector 
             return Digest.ZERO;
         }
         byte[] name = key.getBytes(StandardCharsets.UTF_8);
-        ByteBuffer what = ByteBuffer.allocate(name.length + 24).put(name).putLong(hlc);
-        what.putLong(dot.origin().node().getMostSignificantBits());
-        what.putLong(dot.origin().node().getLeastSignificantBits());
-        return Digest.of(what.array(), bytes);
+        ByteBuffer identity = ByteBuffer.allocate(name.length + 24).put(name).putLong(hlc);
+        identity.putLong(dot.origin().node().getMostSignificantBits());
+        identity.putLong(dot.origin().node().getLeastSignificantBits());
+        return Digest.of(identity.array(), bytes);
     }
 }

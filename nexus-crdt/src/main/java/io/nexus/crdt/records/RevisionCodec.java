@@ -17,16 +17,16 @@ import java.util.UUID;
  */
 public final class RevisionCodec {
     static final byte VERSION = 1;
-    private static final int ORIGIN = 24;
-    private static final int ENTRY = ORIGIN + 8;
-    private static final int FIXED = 1 + 8 + ENTRY;
+    private static final int ORIGIN_BYTES = 24;
+    private static final int ENTRY_BYTES = ORIGIN_BYTES + 8;
+    private static final int FIXED_BYTES = 1 + 8 + ENTRY_BYTES;
 
     private RevisionCodec() {}
 
     public static byte[] encode(Revision revision) {
         byte[] key = revision.key().getBytes(StandardCharsets.UTF_8);
         byte[] value = revision.value() == null ? new byte[0] : revision.value();
-        ByteBuffer out = ByteBuffer.allocate(FIXED
+        ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES
                 + Vint.size(key.length)
                 + key.length
                 + Vint.size(revision.length())
@@ -46,7 +46,7 @@ public final class RevisionCodec {
 
     public static Revision decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        Revision revision = take(in);
+        Revision revision = read(in);
         if (in.hasRemaining()) {
             throw new CorruptBytes(in.remaining() + " bytes after a revision");
         }
@@ -58,24 +58,24 @@ public final class RevisionCodec {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         List<Revision> revisions = new ArrayList<>();
         while (in.hasRemaining()) {
-            revisions.add(take(in));
+            revisions.add(read(in));
         }
         return revisions;
     }
 
-    private static Revision take(ByteBuffer in) {
+    private static Revision read(ByteBuffer in) {
         require(in, 1);
         byte version = in.get();
         if (version != VERSION) {
             throw new CorruptBytes("revision of version " + version + ", known is " + VERSION);
         }
-        String key = new String(take(in, Vint.get(in)), StandardCharsets.UTF_8);
+        String key = new String(read(in, Vint.get(in)), StandardCharsets.UTF_8);
         int length = Vint.get(in);
-        require(in, 8 + ENTRY);
+        require(in, 8 + ENTRY_BYTES);
         long hlc = in.getLong();
-        Dot dot = new Dot(takeOrigin(in), in.getLong());
-        VersionVector context = takeVector(in);
-        byte[] value = take(in, Vint.get(in));
+        Dot dot = new Dot(readOrigin(in), in.getLong());
+        VersionVector context = readVector(in);
+        byte[] value = read(in, Vint.get(in));
         boolean live = (length & 1) == 1;
         if (!live && value.length > 0) {
             throw new CorruptBytes("tombstone with a value");
@@ -90,25 +90,25 @@ public final class RevisionCodec {
     }
 
     public static VersionVector decodeVector(byte[] bytes) {
-        return takeVector(ByteBuffer.wrap(bytes));
+        return readVector(ByteBuffer.wrap(bytes));
     }
 
     /** The inverse of encoding an origin. */
     public static Origin decodeOrigin(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        require(in, ORIGIN);
-        return takeOrigin(in);
+        require(in, ORIGIN_BYTES);
+        return readOrigin(in);
     }
 
-    /** Always {@value #ORIGIN} bytes; a node's later incarnations sort after its earlier ones. */
+    /** Always {@value #ORIGIN_BYTES} bytes; a node's later incarnations sort after its earlier ones. */
     public static byte[] encode(Origin origin) {
-        ByteBuffer out = ByteBuffer.allocate(ORIGIN);
+        ByteBuffer out = ByteBuffer.allocate(ORIGIN_BYTES);
         put(out, origin);
         return out.array();
     }
 
     static int size(VersionVector vector) {
-        return Vint.size(vector.seqs().size()) + vector.seqs().size() * ENTRY;
+        return Vint.size(vector.seqs().size()) + vector.seqs().size() * ENTRY_BYTES;
     }
 
     static void put(ByteBuffer out, VersionVector vector) {
@@ -119,12 +119,12 @@ public final class RevisionCodec {
         });
     }
 
-    static VersionVector takeVector(ByteBuffer in) {
+    static VersionVector readVector(ByteBuffer in) {
         int entries = Vint.get(in);
-        require(in, (long) entries * ENTRY);
+        require(in, (long) entries * ENTRY_BYTES);
         SortedMap<Origin, Long> seqs = new TreeMap<>();
         for (int i = 0; i < entries; i++) {
-            seqs.put(takeOrigin(in), in.getLong());
+            seqs.put(readOrigin(in), in.getLong());
         }
         return new VersionVector(seqs);
     }
@@ -135,7 +135,7 @@ public final class RevisionCodec {
         out.putLong(origin.incarnation());
     }
 
-    static Origin takeOrigin(ByteBuffer in) {
+    static Origin readOrigin(ByteBuffer in) {
         return new Origin(new UUID(in.getLong(), in.getLong()), in.getLong());
     }
 
@@ -144,7 +144,7 @@ public final class RevisionCodec {
         out.put(bytes);
     }
 
-    private static byte[] take(ByteBuffer in, int length) {
+    private static byte[] read(ByteBuffer in, int length) {
         require(in, length);
         byte[] bytes = new byte[length];
         in.get(bytes);

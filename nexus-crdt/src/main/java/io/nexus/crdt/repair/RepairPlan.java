@@ -25,13 +25,13 @@ public final class RepairPlan {
     /** Of corrected rows: they are written in one batch. */
     public static final long BYTES_MAX = 16L << 20;
     /** If more than one row in so many differs, fetching all of them in key order is cheaper. */
-    private static final int ONE_IN = 5;
+    private static final int FULL_FETCH_DIVISOR = 5;
 
-    private final SortedRows own;
+    private final SortedRows localRows;
     private final RangePrint before;
     private final RangePrint goal;
-    private final Deque<RangePrint> open = new ArrayDeque<>();
-    private final Deque<byte[]> wanted = new ArrayDeque<>();
+    private final Deque<RangePrint> rangesToExpand = new ArrayDeque<>();
+    private final Deque<byte[]> keysToFetch = new ArrayDeque<>();
     private final Map<ByteBuffer, RowChange> corrections = new TreeMap<>(RepairPlan::compareKeys);
     private Digest digest;
     private long count;
@@ -57,39 +57,40 @@ public final class RepairPlan {
     }
 
     /**
-     * @param own rows to be corrected
+     * @param localRows rows to be corrected
      * @param before what they are now, recounted
      * @param goal what the source's rows are, recounted there
      */
-    public RepairPlan(SortedRows own, RangePrint before, RangePrint goal) {
-        this.own = own;
+    public RepairPlan(SortedRows localRows, RangePrint before, RangePrint goal) {
+        this.localRows = localRows;
         this.before = before;
         this.goal = goal;
         this.digest = before.digest();
         this.count = before.count();
         if (!before.sameRows(goal)) {
-            open.add(goal);
+            rangesToExpand.add(goal);
         }
     }
 
     public Next next() {
-        if (differing + open.size() > Math.max(before.count(), goal.count()) / ONE_IN || bytes > BYTES_MAX) {
-            boolean nothingLearnt = open.size() == 1 && differing == 0;
-            if (!nothingLearnt) {
+        if (differing + rangesToExpand.size() > Math.max(before.count(), goal.count()) / FULL_FETCH_DIVISOR
+                || bytes > BYTES_MAX) {
+            boolean isFirstRound = rangesToExpand.size() == 1 && differing == 0;
+            if (!isFirstRound) {
                 return new Next.TooMuch();
             }
         }
-        if (!open.isEmpty()) {
+        if (!rangesToExpand.isEmpty()) {
             List<RangePrint> ranges = new ArrayList<>(RANGES_AT_ONCE);
-            while (ranges.size() < RANGES_AT_ONCE && !open.isEmpty()) {
-                ranges.add(open.remove());
+            while (ranges.size() < RANGES_AT_ONCE && !rangesToExpand.isEmpty()) {
+                ranges.add(rangesToExpand.remove());
             }
             return new Next.Expand(ranges);
         }
-        if (!wanted.isEmpty()) {
+        if (!keysToFetch.isEmpty()) {
             List<byte[]> keys = new ArrayList<>(KEYS_AT_ONCE);
-            while (keys.size() < KEYS_AT_ONCE && !wanted.isEmpty()) {
-                keys.add(wanted.remove());
+            while (keys.size() < KEYS_AT_ONCE && !keysToFetch.isEmpty()) {
+                keys.add(keysToFetch.remove());
             }
             return new Next.Fetch(keys);
         }
@@ -102,8 +103,8 @@ public final class RepairPlan {
         for (Expansion answer : answers) {
             if (answer instanceof Expansion.Parts parts) {
                 for (RangePrint part : parts.parts()) {
-                    if (!RangePrint.of(own, part.range()).sameRows(part)) {
-                        open.add(part);
+                    if (!RangePrint.of(localRows, part.range()).sameRows(part)) {
+                        rangesToExpand.add(part);
                     }
                 }
             } else if (answer instanceof Expansion.Ids ids) {
@@ -135,7 +136,7 @@ public final class RepairPlan {
         for (RowId id : theirs.ids()) {
             missing.put(ByteBuffer.wrap(id.key()), id.digest());
         }
-        own.scan(theirs.range(), (key, value) -> {
+        localRows.scan(theirs.range(), (key, value) -> {
             Digest mine = Digest.of(key, value);
             ByteBuffer name = ByteBuffer.wrap(key);
             Digest other = missing.get(name);
@@ -152,7 +153,7 @@ public final class RepairPlan {
             }
         });
         differing += missing.size();
-        missing.keySet().forEach(key -> wanted.add(key.array()));
+        missing.keySet().forEach(key -> keysToFetch.add(key.array()));
     }
 
     private static int compareKeys(ByteBuffer a, ByteBuffer b) {

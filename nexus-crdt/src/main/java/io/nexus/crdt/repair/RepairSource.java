@@ -27,23 +27,23 @@ public final class RepairSource {
         return RangePrint.of(rows, KeyRange.ALL);
     }
 
-    /** Reads the range once. {@code asked.count()} is what this side said of it, and decides how it is cut. */
-    public Expansion expand(RangePrint asked) {
-        if (asked.count() < IDS_BELOW) {
+    /** Reads the range once. {@code requested.count()} is what this side said of it, and decides how it is cut. */
+    public Expansion expand(RangePrint requested) {
+        if (requested.count() < IDS_BELOW) {
             List<RowId> ids = new ArrayList<>();
-            rows.scan(asked.range(), (key, value) -> ids.add(new RowId(key, Digest.of(key, value))));
+            rows.scan(requested.range(), (key, value) -> ids.add(new RowId(key, Digest.of(key, value))));
             if (ids.size() < IDS_BELOW) {
-                return new Expansion.Ids(asked.range(), ids);
+                return new Expansion.Ids(requested.range(), ids);
             }
-            return cut(new RangePrint(asked.range(), ids.size(), asked.digest()));
+            return split(new RangePrint(requested.range(), ids.size(), requested.digest()));
         }
-        return cut(asked);
+        return split(requested);
     }
 
-    private Expansion cut(RangePrint asked) {
-        Cutter cutter = new Cutter(asked.range(), (asked.count() + FAN_OUT - 1) / FAN_OUT);
-        rows.scan(asked.range(), cutter);
-        return new Expansion.Parts(asked.range(), cutter.end());
+    private Expansion split(RangePrint requested) {
+        RangeSplitter splitter = new RangeSplitter(requested.range(), (requested.count() + FAN_OUT - 1) / FAN_OUT);
+        rows.scan(requested.range(), splitter);
+        return new Expansion.Parts(requested.range(), splitter.end());
     }
 
     /** The rows of these keys; one that is not there is told as deleted. */
@@ -55,23 +55,23 @@ public final class RepairSource {
         return found;
     }
 
-    private static final class Cutter implements SortedRows.Visitor {
+    private static final class RangeSplitter implements SortedRows.Visitor {
         private final KeyRange range;
-        private final long each;
+        private final long rowsPerPart;
         private final List<RangePrint> parts = new ArrayList<>(FAN_OUT);
         private byte[] from;
         private long count;
         private Digest digest = Digest.ZERO;
 
-        private Cutter(KeyRange range, long each) {
+        private RangeSplitter(KeyRange range, long rowsPerPart) {
             this.range = range;
-            this.each = each;
+            this.rowsPerPart = rowsPerPart;
             this.from = range.from();
         }
 
         @Override
         public void row(byte[] key, byte[] value) {
-            if (count == each && parts.size() < FAN_OUT - 1) {
+            if (count == rowsPerPart && parts.size() < FAN_OUT - 1) {
                 close(key);
             }
             count++;

@@ -17,7 +17,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** Holds what an allocator has in memory against the rows of the same position, some units at a time. For one thread. */
 public final class AllocatorAudit {
-    private static final int NAMED_MAX = 5;
+    private static final int MAX_UNITS_LISTED = 5;
 
     private final Findings findings = new Findings();
     private long units;
@@ -41,82 +41,83 @@ public final class AllocatorAudit {
      *
      * @param rows of the position at which the belief was copied
      */
-    public void compare(Belief belief, Rows rows, IntConsumer pace) {
-        units += belief.end() - belief.first();
-        byte[] poolRow = rows.get(RowKeys.pool(belief.instance()));
-        byte[] countersRow = rows.get(RowKeys.counters(belief.instance()));
+    public void compare(Belief memory, Rows rows, IntConsumer throttle) {
+        units += memory.end() - memory.first();
+        byte[] poolRow = rows.get(RowKeys.pool(memory.instance()));
+        byte[] countersRow = rows.get(RowKeys.counters(memory.instance()));
         if (poolRow == null || countersRow == null) {
-            findings.add(Kind.ALLOCATOR, "the allocator has a pool %d that has no rows", belief.instance());
+            findings.add(Kind.ALLOCATOR, "the allocator has a pool %d that has no rows", memory.instance());
             return;
         }
         try {
-            compare(belief, PoolRow.decode(poolRow), CountersRow.decode(countersRow), rows, pace);
+            compare(memory, PoolRow.decode(poolRow), CountersRow.decode(countersRow), rows, throttle);
         } catch (MalformedBytes | IllegalArgumentException e) {
             findings.add(
-                    Kind.ROW, "rows of pool %d cannot be read: %s", belief.instance(), String.valueOf(e.getMessage()));
+                    Kind.ROW, "rows of pool %d cannot be read: %s", memory.instance(), String.valueOf(e.getMessage()));
         }
     }
 
-    private void compare(Belief belief, PoolRow pool, CountersRow counters, Rows rows, IntConsumer pace) {
+    private void compare(Belief memory, PoolRow pool, CountersRow counters, Rows rows, IntConsumer throttle) {
         String id = pool.entry().spec().id();
         AddressPlan plan = AddressPlan.of(pool.entry().spec());
-        RoaringBitmap given = new RoaringBitmap();
-        RoaringBitmap left = new RoaringBitmap();
+        RoaringBitmap allocated = new RoaringBitmap();
+        RoaringBitmap released = new RoaringBitmap();
         RoaringBitmap reserved = new RoaringBitmap();
-        scan(rows, pace, RowKeys.allocationsOf(belief.instance()), belief, (unit, value) -> {
+        scan(rows, throttle, RowKeys.allocationsOf(memory.instance()), memory, (unit, value) -> {
             if (UnitRow.isAllocation(value)) {
-                given.add(unit);
+                allocated.add(unit);
             } else {
-                left.add(unit);
+                released.add(unit);
             }
         });
-        scan(rows, pace, RowKeys.reservationsOf(belief.instance()), belief, (unit, value) -> reserved.add(unit));
+        scan(rows, throttle, RowKeys.reservationsOf(memory.instance()), memory, (unit, value) -> reserved.add(unit));
         findings.check(
-                belief.revision() == pool.entry().revision()
-                        && belief.sealed() == pool.sealed()
-                        && belief.counters().equals(counters),
+                memory.revision() == pool.entry().revision()
+                        && memory.sealed() == pool.sealed()
+                        && memory.counters().equals(counters),
                 Kind.ALLOCATOR,
                 "the allocator has pool %s at revision %d, sealed %s, %s; its rows at %d, %s, %s",
                 id,
-                belief.revision(),
-                belief.sealed(),
-                belief.counters(),
+                memory.revision(),
+                memory.sealed(),
+                memory.counters(),
                 pool.entry().revision(),
                 pool.sealed(),
                 counters);
-        findings.check(belief.searchable(), Kind.ALLOCATOR, "the summary of pool %s does not fit its bitmap", id);
-        differ("given", id, plan, belief.given(), given);
-        differ("left", id, plan, belief.left(), left);
-        differ("reserved", id, plan, belief.reserved(), reserved);
-        RoaringBitmap taken = RoaringBitmap.or(RoaringBitmap.or(given, left), reserved);
+        findings.check(memory.searchable(), Kind.ALLOCATOR, "the summary of pool %s does not fit its bitmap", id);
+        compareBitmaps("given", id, plan, memory.given(), allocated);
+        compareBitmaps("left", id, plan, memory.left(), released);
+        compareBitmaps("reserved", id, plan, memory.reserved(), reserved);
+        RoaringBitmap taken = RoaringBitmap.or(RoaringBitmap.or(allocated, released), reserved);
         for (UnitRange range : plan.withheld()) {
-            long first = Math.max(range.first(), belief.first());
-            long end = Math.min(range.last() + 1, belief.end());
+            long first = Math.max(range.first(), memory.first());
+            long end = Math.min(range.last() + 1, memory.end());
             if (first < end) {
                 taken.add(first, end);
             }
         }
-        differ("not to be found", id, plan, belief.taken(), taken);
+        compareBitmaps("not to be found", id, plan, memory.taken(), taken);
     }
 
-    private void differ(String what, String pool, AddressPlan plan, RoaringBitmap believed, RoaringBitmap stored) {
-        if (believed.equals(stored)) {
+    private void compareBitmaps(
+            String state, String pool, AddressPlan plan, RoaringBitmap inMemory, RoaringBitmap stored) {
+        if (inMemory.equals(stored)) {
             return;
         }
-        RoaringBitmap different = RoaringBitmap.xor(believed, stored);
-        StringBuilder named = new StringBuilder();
+        RoaringBitmap different = RoaringBitmap.xor(inMemory, stored);
+        StringBuilder listed = new StringBuilder();
         different.stream()
-                .limit(NAMED_MAX)
-                .forEach(unit -> named.append(' ')
+                .limit(MAX_UNITS_LISTED)
+                .forEach(unit -> listed.append(' ')
                         .append(plan.prefix(unit & RowKeys.UNIT_MAX))
-                        .append(believed.contains(unit) ? " (allocator)" : " (rows)"));
+                        .append(inMemory.contains(unit) ? " (allocator)" : " (rows)"));
         findings.add(
                 Kind.ALLOCATOR,
                 "%d units of pool %s are %s for the allocator or for the rows, not for both:%s",
                 different.getLongCardinality(),
                 pool,
-                what,
-                named);
+                state,
+                listed);
     }
 
     @FunctionalInterface
@@ -125,13 +126,13 @@ public final class AllocatorAudit {
     }
 
     /** Rows of the belief's units. */
-    private static void scan(Rows rows, IntConsumer pace, byte[] ofPool, Belief belief, UnitVisitor visitor) {
-        byte[] from = RowKeys.allocation(belief.instance(), belief.first());
-        from[0] = ofPool[0];
-        rows.scan(ofPool, from, (key, value) -> {
-            boolean within = RowKeys.unit(key) < belief.end();
+    private static void scan(Rows rows, IntConsumer throttle, byte[] poolPrefix, Belief memory, UnitVisitor visitor) {
+        byte[] from = RowKeys.allocation(memory.instance(), memory.first());
+        from[0] = poolPrefix[0];
+        rows.scan(poolPrefix, from, (key, value) -> {
+            boolean within = RowKeys.unit(key) < memory.end();
             if (within) {
-                pace.accept(key.length + value.length);
+                throttle.accept(key.length + value.length);
                 visitor.unit((int) RowKeys.unit(key), value);
             }
             return within;

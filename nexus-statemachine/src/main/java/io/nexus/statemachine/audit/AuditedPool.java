@@ -54,7 +54,7 @@ final class AuditedPool {
 
     void unit(long unit, UnitRow row, Findings findings) {
         if (!isInside(unit)) {
-            findings.add(Kind.POOL, "%s has a row outside of it: %s", at(unit), row.owner());
+            findings.add(Kind.POOL, "%s has a row outside of it: %s", describe(unit), row.owner());
             return;
         }
         CountersRow known = counters;
@@ -62,19 +62,19 @@ final class AuditedPool {
         if (row instanceof AllocationRow allocation) {
             allocated++;
             leaving += plan.stays(unit) ? 0 : 1;
-            findings.check(!sealed, Kind.POOL, "%s is allocated in a pool that is gone", at(unit));
+            findings.check(!sealed, Kind.POOL, "%s is allocated in a pool that is gone", describe(unit));
             findings.check(
                     allocation.causalLength() <= floor + 1,
                     Kind.CAUSAL_LENGTH,
                     "%s has the causal length %d, and the pool's floor is %d",
-                    at(unit),
+                    describe(unit),
                     allocation.causalLength(),
                     floor);
             findings.check(
                     entry.revision() > 0 ? !plan.isGivenUp(unit) : !plan.isWithheld(unit),
                     Kind.WITHHELD,
                     "%s is never handed out, and %s has it",
-                    at(unit),
+                    describe(unit),
                     allocation.owner().subscriber());
         } else if (row instanceof FormerRow former) {
             resting++;
@@ -82,7 +82,7 @@ final class AuditedPool {
                     former.causalLength() <= floor,
                     Kind.CAUSAL_LENGTH,
                     "%s has the causal length %d, and the pool's floor is %d",
-                    at(unit),
+                    describe(unit),
                     former.causalLength(),
                     floor);
         }
@@ -90,15 +90,19 @@ final class AuditedPool {
 
     /** @param row of the same unit, if it has one */
     void reservation(long unit, Claimant claimant, @Nullable UnitRow row, Findings findings) {
-        findings.check(isInside(unit), Kind.POOL, "%s is reserved, and outside of its pool", at(unit));
+        findings.check(isInside(unit), Kind.POOL, "%s is reserved, and outside of its pool", describe(unit));
         findings.check(
-                claimants.add(claimant), Kind.RESERVATION, "%s is the second reservation of %s", at(unit), claimant);
+                claimants.add(claimant),
+                Kind.RESERVATION,
+                "%s is the second reservation of %s",
+                describe(unit),
+                claimant);
         if (row instanceof AllocationRow allocation) {
             findings.check(
                     claimant.is(allocation.owner(), allocation.mac()),
                     Kind.RESERVATION,
                     "%s is reserved for %s, and %s has it",
-                    at(unit),
+                    describe(unit),
                     claimant,
                     allocation.owner().subscriber());
         } else if (row instanceof FormerRow former) {
@@ -106,7 +110,7 @@ final class AuditedPool {
                     !former.kind().isForItsOwner(),
                     Kind.RESERVATION,
                     "%s is reserved for %s, and %s may come back to it",
-                    at(unit),
+                    describe(unit),
                     claimant,
                     former.owner().subscriber());
         }
@@ -140,7 +144,7 @@ final class AuditedPool {
     }
 
     /** The unit for people. */
-    String at(long unit) {
+    String describe(long unit) {
         return isInside(unit)
                 ? plan.prefix(unit) + " of pool " + entry.spec().id()
                 : "unit " + unit + " of pool " + entry.spec().id();

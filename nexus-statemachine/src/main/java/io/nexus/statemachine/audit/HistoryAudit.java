@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class HistoryAudit {
     private final UnitCursor units;
     private final Findings findings;
-    private byte[] last = {}; // key of the row before
+    private byte[] previousKey = {}; // key of the row before
     private long rows;
 
     HistoryAudit(UnitCursor units, Findings findings) {
@@ -37,69 +37,69 @@ final class HistoryAudit {
         }
         long ended = RowKeys.endedAtMillis(key);
         long began = ended - row.heldMillis();
-        String at = pool.at(RowKeys.unit(key));
-        long before = endOfTheOneBefore(key);
+        String unitName = pool.describe(RowKeys.unit(key));
+        long before = previousEndMillis(key);
         findings.check(
                 began >= before,
                 Kind.HISTORY,
                 "%s was %s's from %d, and somebody's before it until %d",
-                at,
+                unitName,
                 row.owner().subscriber(),
                 began,
                 before);
-        checkNow(at, units.at(RowKeys.allocation(RowKeys.instance(key), RowKeys.unit(key))), ended);
+        checkAgainstCurrentRow(unitName, units.at(RowKeys.allocation(RowKeys.instance(key), RowKeys.unit(key))), ended);
     }
 
     /**
      * A reservation that is over, in the order of the keys.
      *
-     * @param now of the same unit, if it is reserved
+     * @param current of the same unit, if it is reserved
      */
-    void reservation(@Nullable AuditedPool pool, byte[] key, ReservationRow row, @Nullable ReservationRow now) {
+    void reservation(@Nullable AuditedPool pool, byte[] key, ReservationRow row, @Nullable ReservationRow current) {
         rows++;
         if (pool == null) {
             return;
         }
         long ended = RowKeys.endedAtMillis(key);
-        long before = endOfTheOneBefore(key);
+        long before = previousEndMillis(key);
         findings.check(
                 row.sinceMillis() >= before && row.sinceMillis() < ended,
                 Kind.HISTORY,
                 "%s was reserved for %s from %d to %d, and for somebody before it until %d",
-                pool.at(RowKeys.unit(key)),
+                pool.describe(RowKeys.unit(key)),
                 row.claimant(),
                 row.sinceMillis(),
                 ended,
                 before);
         findings.check(
-                now == null || now.sinceMillis() >= ended,
+                current == null || current.sinceMillis() >= ended,
                 Kind.HISTORY,
                 "%s is reserved since %d, and was for %s until %d",
-                pool.at(RowKeys.unit(key)),
-                now == null ? 0 : now.sinceMillis(),
+                pool.describe(RowKeys.unit(key)),
+                current == null ? 0 : current.sinceMillis(),
                 row.claimant(),
                 ended);
     }
 
     /** 0: it is the first of its kind and unit. */
-    private long endOfTheOneBefore(byte[] key) {
-        long before = RowKeys.isOfOneUnit(last, key) ? RowKeys.endedAtMillis(last) : 0;
-        last = key.clone();
+    private long previousEndMillis(byte[] key) {
+        long before = RowKeys.isOfOneUnit(previousKey, key) ? RowKeys.endedAtMillis(previousKey) : 0;
+        previousKey = key.clone();
         return before;
     }
 
     /** Of a unit's tenures the last one is the one that could reach into the present; the others are checked for free. */
-    private void checkNow(String at, byte @Nullable [] now, long ended) {
-        if (now == null) {
+    private void checkAgainstCurrentRow(String unitName, byte @Nullable [] current, long ended) {
+        if (current == null) {
             return;
         }
-        UnitRow row = UnitRow.decode(now);
+        UnitRow row = UnitRow.decode(current);
         if (row instanceof AllocationRow allocation) {
             findings.check(
                     allocation.attachedAtMillis() >= ended,
                     Kind.HISTORY,
                     "%s is %s's there since %d, and was somebody's until %d",
-                    at,
+                    unitName,
                     allocation.owner().subscriber(),
                     allocation.attachedAtMillis(),
                     ended);
@@ -108,7 +108,7 @@ final class HistoryAudit {
                     former.endedAtMillis() >= ended,
                     Kind.HISTORY,
                     "%s is left by %s since %d, and was somebody's until %d",
-                    at,
+                    unitName,
                     former.owner().subscriber(),
                     former.endedAtMillis(),
                     ended);

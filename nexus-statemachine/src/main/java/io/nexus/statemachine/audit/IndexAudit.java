@@ -29,11 +29,11 @@ final class IndexAudit {
 
     private final StoreSnapshot snapshot;
     private final IndexRule rule;
-    private final IntConsumer pace;
+    private final IntConsumer throttle;
     private final Map<Integer, AuditedPool> pools;
     private final Findings findings;
     private final List<IndexEntry> damaged = new ArrayList<>();
-    private final List<byte[]> ofHash = new ArrayList<>();
+    private final List<byte[]> keysOfCurrentHash = new ArrayList<>();
     private Digest sum = Digest.ZERO;
     private long entries;
     private long hash;
@@ -41,23 +41,23 @@ final class IndexAudit {
     IndexAudit(
             StoreSnapshot snapshot,
             IndexRule rule,
-            IntConsumer pace,
+            IntConsumer throttle,
             Map<Integer, AuditedPool> pools,
             Findings findings) {
         this.snapshot = snapshot;
         this.rule = rule;
-        this.pace = pace;
+        this.throttle = throttle;
         this.pools = pools;
         this.findings = findings;
     }
 
     /** @param expected sum of the entries that the rows should have */
     void run(Digest expected) {
-        snapshot.scanIndex(pace, this::entry);
+        snapshot.scanIndex(throttle, this::entry);
         endOfHash();
         if (!sum.equals(expected)) {
-            snapshot.scanIndex(pace, this::checkEntry);
-            snapshot.recount(pace, this::checkRow);
+            snapshot.scanIndex(throttle, this::checkEntry);
+            snapshot.recount(throttle, this::checkRow);
             findings.check(!damaged.isEmpty(), Kind.INDEX, "entries of the subscriber index are there twice");
         }
     }
@@ -77,22 +77,22 @@ final class IndexAudit {
             endOfHash();
             hash = subscriberHash;
         }
-        ofHash.add(key);
+        keysOfCurrentHash.add(key);
     }
 
     /* --------------- who has what --------------- */
 
     private void endOfHash() {
-        if (ofHash.size() > 1) {
-            checkOwners();
+        if (keysOfCurrentHash.size() > 1) {
+            checkHolders();
         }
-        ofHash.clear();
+        keysOfCurrentHash.clear();
     }
 
-    private void checkOwners() {
-        Map<Integer, Set<Identity>> owners = new HashMap<>();
+    private void checkHolders() {
+        Map<Integer, Set<Identity>> holders = new HashMap<>();
         Map<Integer, Map<String, Integer>> held = new HashMap<>();
-        for (byte[] key : ofHash) {
+        for (byte[] key : keysOfCurrentHash) {
             byte[] value = snapshot.get(key);
             int instance = RowKeys.instance(key);
             AuditedPool pool = pools.get(instance);
@@ -102,11 +102,11 @@ final class IndexAudit {
             try {
                 UnitRow row = UnitRow.decode(value);
                 findings.check(
-                        owners.computeIfAbsent(instance, i -> new HashSet<>()).add(row.owner()),
+                        holders.computeIfAbsent(instance, i -> new HashSet<>()).add(row.owner()),
                         Kind.OWNER,
                         "%s has %s and something else there too",
                         row.owner().subscriber(),
-                        pool.at(RowKeys.unit(key)));
+                        pool.describe(RowKeys.unit(key)));
                 if (row instanceof AllocationRow) {
                     int count = held.computeIfAbsent(instance, i -> new HashMap<>())
                             .merge(row.owner().subscriber(), 1, Integer::sum);
@@ -128,16 +128,16 @@ final class IndexAudit {
 
     private void checkEntry(long subscriberHash, byte[] key) {
         byte[] value = snapshot.get(key);
-        OptionalLong right = value == null ? OptionalLong.empty() : rule.subscriberHash(key, value);
-        if (!right.equals(OptionalLong.of(subscriberHash))) {
+        OptionalLong correctHash = value == null ? OptionalLong.empty() : rule.subscriberHash(key, value);
+        if (!correctHash.equals(OptionalLong.of(subscriberHash))) {
             damaged(subscriberHash, key, "the subscriber index leads from %016x to %s, which is %s");
         }
     }
 
     private void checkRow(byte[] key, byte[] value) {
-        OptionalLong right = rule.subscriberHash(key, value);
-        if (right.isPresent() && !snapshot.isIndexed(right.getAsLong(), key)) {
-            damaged(right.getAsLong(), key, "the subscriber index does not lead from %016x to %s, which is %s");
+        OptionalLong correctHash = rule.subscriberHash(key, value);
+        if (correctHash.isPresent() && !snapshot.isIndexed(correctHash.getAsLong(), key)) {
+            damaged(correctHash.getAsLong(), key, "the subscriber index does not lead from %016x to %s, which is %s");
         }
     }
 

@@ -36,12 +36,12 @@ final class RowAudit {
     private Digest expectedIndex = Digest.ZERO;
     private long lastRecent;
 
-    RowAudit(StoreSnapshot snapshot, IndexRule rule, IntConsumer pace, Findings findings) {
+    RowAudit(StoreSnapshot snapshot, IndexRule rule, IntConsumer throttle, Findings findings) {
         this.segment = snapshot.position().stream();
         this.snapshot = snapshot;
         this.rule = rule;
         this.findings = findings;
-        this.history = new HistoryAudit(new UnitCursor(snapshot, pace), findings);
+        this.history = new HistoryAudit(new UnitCursor(snapshot, throttle), findings);
     }
 
     void row(byte[] key, byte[] value) {
@@ -79,8 +79,8 @@ final class RowAudit {
             case RowKeys.HISTORY -> history.row(poolOf(key), key, value);
             case RowKeys.RESERVATION -> reservation(key, ReservationRow.decode(value));
             case RowKeys.PAST_RESERVATION -> {
-                byte[] now = snapshot.get(RowKeys.reservation(RowKeys.instance(key), RowKeys.unit(key)));
-                ReservationRow row = now == null ? null : ReservationRow.decode(now);
+                byte[] current = snapshot.get(RowKeys.reservation(RowKeys.instance(key), RowKeys.unit(key)));
+                ReservationRow row = current == null ? null : ReservationRow.decode(current);
                 history.reservation(poolOf(key), key, ReservationRow.decode(value), row);
             }
             default -> {}

@@ -19,12 +19,12 @@ public final class SegmentAudit {
      * Reads every row once and the history's units once more, then the subscriber index. Blocks.
      *
      * @param rule by which the index was written
-     * @param pace hears the bytes of all that is read, and may block or throw to end the audit
+     * @param throttle hears the bytes of all that is read, and may block or throw to end the audit
      */
-    public static AuditResult run(StoreSnapshot snapshot, IndexRule rule, IntConsumer pace) {
+    public static AuditResult run(StoreSnapshot snapshot, IndexRule rule, IntConsumer throttle) {
         Findings findings = new Findings();
-        RowAudit rows = new RowAudit(snapshot, rule, pace, findings);
-        Recount recount = snapshot.recount(pace, rows::row);
+        RowAudit rows = new RowAudit(snapshot, rule, throttle, findings);
+        Recount recount = snapshot.recount(throttle, rows::row);
         rows.end();
         findings.check(
                 recount.intact(),
@@ -33,7 +33,7 @@ public final class SegmentAudit {
                 recount.digest().hex(),
                 recount.live(),
                 recount.position());
-        IndexAudit index = new IndexAudit(snapshot, rule, pace, rows.pools(), findings);
+        IndexAudit index = new IndexAudit(snapshot, rule, throttle, rows.pools(), findings);
         index.run(rows.expectedIndex());
         if (recount.position().stream() == META_SEGMENT) {
             checkCatalogue(snapshot, findings);

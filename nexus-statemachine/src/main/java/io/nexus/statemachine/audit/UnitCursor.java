@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Goes through the ALLOCATION rows beside another scan that asks in the order of their keys. For one thread. */
 final class UnitCursor {
-    private static final int SLICE = 512;
+    private static final int PREFETCH_ROWS = 512;
     private static final byte[] START = RowKeys.allOf(RowKeys.ALLOCATION);
 
     private final Rows rows;
-    private final IntConsumer pace;
-    private final Deque<Row> ahead = new ArrayDeque<>();
-    private boolean ended;
+    private final IntConsumer throttle;
+    private final Deque<Row> prefetched = new ArrayDeque<>();
+    private boolean exhausted;
 
     @SuppressWarnings("ArrayRecordComponent")
     private record Row(byte[] key, byte[] value) {}
 
-    UnitCursor(Rows rows, IntConsumer pace) {
+    UnitCursor(Rows rows, IntConsumer throttle) {
         this.rows = rows;
-        this.pace = pace;
+        this.throttle = throttle;
     }
 
     /**
@@ -33,27 +33,27 @@ final class UnitCursor {
      */
     byte @Nullable [] at(byte[] key) {
         drop(key);
-        if (ahead.isEmpty() && !ended) {
+        if (prefetched.isEmpty() && !exhausted) {
             fill(key);
         }
-        Row next = ahead.peekFirst();
+        Row next = prefetched.peekFirst();
         return next != null && Arrays.equals(next.key, key) ? next.value : null;
     }
 
     private void drop(byte[] key) {
-        Row next = ahead.peekFirst();
+        Row next = prefetched.peekFirst();
         while (next != null && Arrays.compareUnsigned(next.key, key) < 0) {
-            ahead.removeFirst();
-            next = ahead.peekFirst();
+            prefetched.removeFirst();
+            next = prefetched.peekFirst();
         }
     }
 
     private void fill(byte[] from) {
         rows.scan(START, from, (key, value) -> {
-            pace.accept(key.length + value.length);
-            ahead.add(new Row(key.clone(), value.clone()));
-            return ahead.size() < SLICE;
+            throttle.accept(key.length + value.length);
+            prefetched.add(new Row(key.clone(), value.clone()));
+            return prefetched.size() < PREFETCH_ROWS;
         });
-        ended = ahead.size() < SLICE;
+        exhausted = prefetched.size() < PREFETCH_ROWS;
     }
 }

@@ -55,8 +55,8 @@ public final class BatchMessage implements Message {
         perhapsInLog = false;
     }
 
-    void decided(Result decided) {
-        this.result = decided;
+    void setResult(Result applied) {
+        this.result = applied;
     }
 
     /**

@@ -15,23 +15,23 @@ public final class EngineTurns {
     private final Engine engine;
     private final SegmentStore rows;
     private final LogApplier applier;
-    private final BooleanSupplier away;
+    private final BooleanSupplier unavailable;
     /** Why the group has to stop; empty: it goes on. */
-    private String condemned = "";
+    private String stopReason = "";
     /** The rows are or will be others than those that the engine knows. */
     private boolean replaced;
 
-    /** @param away true while the rows are being replaced, or the group does not apply any more */
-    EngineTurns(Engine engine, SegmentStore rows, LogApplier applier, BooleanSupplier away) {
+    /** @param unavailable true while the rows are being replaced, or the group does not apply any more */
+    EngineTurns(Engine engine, SegmentStore rows, LogApplier applier, BooleanSupplier unavailable) {
         this.engine = engine;
         this.rows = rows;
         this.applier = applier;
-        this.away = away;
+        this.unavailable = unavailable;
     }
 
     /** An invariant does not hold: the group stops on this node before it applies another entry. */
-    public synchronized void condemn(String because) {
-        condemned = because;
+    public synchronized void condemn(String reason) {
+        stopReason = reason;
     }
 
     /**
@@ -41,26 +41,26 @@ public final class EngineTurns {
      * @return what the work said
      */
     synchronized boolean run(BooleanSupplier work) {
-        Invariant.check(condemned.isEmpty(), "%s", condemned);
+        Invariant.check(stopReason.isEmpty(), "%s", stopReason);
         return work.getAsBoolean();
     }
 
-    /** @param starts to have the rows replaced */
-    synchronized void replace(Runnable starts) {
+    /** @param startReplacement to have the rows replaced */
+    synchronized void replace(Runnable startReplacement) {
         replaced = true;
-        starts.run();
+        startReplacement.run();
     }
 
-    /** @param starts to have the rows replaced, or says that they stay */
-    synchronized void replaceIf(BooleanSupplier starts) {
-        replaced |= starts.getAsBoolean();
+    /** @param startReplacement to have the rows replaced, or says that they stay */
+    synchronized void replaceIf(BooleanSupplier startReplacement) {
+        replaced |= startReplacement.getAsBoolean();
     }
 
-    /** @param afterwards done before the engine looks at the new rows; not at all if they are those it knows */
-    synchronized void renew(Runnable afterwards) {
+    /** @param beforeReload done before the engine looks at the new rows; not at all if they are those it knows */
+    synchronized void finishReplacement(Runnable beforeReload) {
         if (replaced) {
             replaced = false;
-            afterwards.run();
+            beforeReload.run();
             applier.invalidate();
         }
     }
@@ -70,7 +70,7 @@ public final class EngineTurns {
      * null if there are none, and while the engine does not know the rows.
      */
     public synchronized @Nullable Inspection inspect(int instance, long unit) {
-        if (replaced || !applier.isLoaded() || away.getAsBoolean()) {
+        if (replaced || !applier.isLoaded() || unavailable.getAsBoolean()) {
             return null;
         }
         Belief belief = engine.belief(instance, unit);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * From a log entry to a step: asks the engine, commits what it says, tells the listener. Knows nothing of Ratis.
- * Single-threaded, but for {@link #begun}.
+ * Single-threaded, but for {@link #incarnationStarted}.
  *
  * <p>A log counts for one incarnation of the stream. Until its first decided entry, a {@link BeginIncarnation}, the rows
  * are those of an older one, whose term and index say nothing about this log. Only a copy that is exactly where the
@@ -57,15 +57,15 @@ public final class LogApplier {
     }
 
     /** The rows are of this log's incarnation. Any thread. */
-    boolean begun() {
+    boolean incarnationStarted() {
         return position().incarnation() >= incarnation;
     }
 
     /** The last entry of this log that is in the rows; -1: none. */
-    long covered() {
+    long lastAppliedIndex() {
         Position position = position();
         Invariant.check(position.incarnation() <= incarnation, "%s is past incarnation %s", position, incarnation);
-        return begun() ? position.index() : -1;
+        return incarnationStarted() ? position.index() : -1;
     }
 
     /** The rows were replaced: the engine has to be loaded again before the next entry. */
@@ -89,15 +89,16 @@ public final class LogApplier {
     public BatchMessage.@Nullable Result apply(long term, long index, Batch batch) {
         long began = System.nanoTime();
         ensureLoaded();
-        List<Outcome> outcomes = begun() ? decide(term, index, batch) : begin(term, index, batch);
+        List<Outcome> outcomes =
+                incarnationStarted() ? applyBatch(term, index, batch) : beginIncarnation(term, index, batch);
         return outcomes == null
                 ? null
                 : new BatchMessage.Result(outcomes, position().token(), began, System.nanoTime());
     }
 
-    private List<Outcome> decide(long term, long index, Batch batch) {
+    private List<Outcome> applyBatch(long term, long index, Batch batch) {
         Position before = position();
-        Applied applied = ask(batch, before.incarnation(), before.seq() + 1);
+        Applied applied = runEngine(batch, before.incarnation(), before.seq() + 1);
         if (applied.updates().isEmpty()) {
             advance(term, index, applied.clockMillis());
         } else {
@@ -106,8 +107,8 @@ public final class LogApplier {
         return applied.outcomes();
     }
 
-    private Applied ask(Batch batch, int of, long seq) {
-        Applied applied = engine.apply(batch, of, seq);
+    private Applied runEngine(Batch batch, int batchIncarnation, long seq) {
+        Applied applied = engine.apply(batch, batchIncarnation, seq);
         Invariant.check(
                 applied.outcomes().size() == batch.commands().size(),
                 "%s outcomes for %s commands",
@@ -116,9 +117,11 @@ public final class LogApplier {
         return applied;
     }
 
-    private @Nullable List<Outcome> begin(long term, long index, Batch batch) {
-        Envelope first =
-                batch.commands().stream().filter(this::begins).findFirst().orElse(null);
+    private @Nullable List<Outcome> beginIncarnation(long term, long index, Batch batch) {
+        Envelope first = batch.commands().stream()
+                .filter(this::startsThisIncarnation)
+                .findFirst()
+                .orElse(null);
         if (first == null) {
             return refuse(batch, null);
         }
@@ -127,7 +130,7 @@ public final class LogApplier {
         if (!next.beginsAt(before)) {
             return null;
         }
-        Applied applied = ask(new Batch(batch.stampMillis(), List.of(first)), incarnation, before.seq() + 1);
+        Applied applied = runEngine(new Batch(batch.stampMillis(), List.of(first)), incarnation, before.seq() + 1);
         Branches table = BranchesRow.of(store).with(new Branch(incarnation, next.nonce(), before.seq()));
         List<RowUpdate> updates = new ArrayList<>(applied.updates());
         updates.add(new RowUpdate(RowKeys.branches(), store.get(RowKeys.branches()), BranchesRow.encode(table)));
@@ -145,7 +148,7 @@ public final class LogApplier {
         return refuse(batch, first);
     }
 
-    private boolean begins(Envelope envelope) {
+    private boolean startsThisIncarnation(Envelope envelope) {
         return envelope.command() instanceof BeginIncarnation begin
                 && begin.incarnation().number() == incarnation;
     }
@@ -163,7 +166,7 @@ public final class LogApplier {
 
     /** An entry that is none of the engine's. */
     public void skip(long term, long index) {
-        if (begun()) {
+        if (incarnationStarted()) {
             advance(term, index, position().clockMillis());
         }
     }

@@ -40,7 +40,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
     }
 
     /** Null if the batch may be proposed now, else why not. */
-    abstract @Nullable String refusal(Batch batch);
+    abstract @Nullable String rejectionReason(Batch batch);
 
     @Override
     public void initialize(RaftServer raftServer, RaftGroupId id, RaftStorage storage) throws IOException {
@@ -94,7 +94,7 @@ public abstract class LogOnlyStateMachine implements StateMachine, StateMachine.
         if (!(message instanceof BatchMessage batch)) {
             return context.setException(new IOException("batches are proposed by the node itself"));
         }
-        String refusal = refusal(batch.batch());
+        String refusal = rejectionReason(batch.batch());
         if (refusal != null) {
             return context.setException(new IOException(refusal));
         }

@@ -39,13 +39,13 @@ import org.slf4j.LoggerFactory;
  */
 final class MarkerSnapshots implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerSnapshots.class);
-    private static final Pattern NAME = Pattern.compile("(\\d{1,18})_(\\d{1,18})");
+    private static final Pattern MARKER_NAME = Pattern.compile("(\\d{1,18})_(\\d{1,18})");
     private static final Pattern LOG_NAME = Pattern.compile("log_(?:inprogress_)?(\\d{1,18})(?:-\\d{1,18})?");
-    private static final String FILE = "position";
-    private static final String DRAFT = "draft-";
-    private static final int KEPT = 2;
-    private static final long PUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long PUSH_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final String MARKER_FILE = "position";
+    private static final String TEMP_PREFIX = "draft-";
+    private static final int MIN_RETAINED_MARKERS = 2;
+    private static final long INSTALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long INSTALL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private volatile @Nullable Path directory;
     private volatile @Nullable SnapshotInfo latest;
@@ -93,23 +93,23 @@ final class MarkerSnapshots implements StateMachineStorage {
         }
         Path markers = directory();
         String name = position.getTerm() + "_" + position.getIndex();
-        Path draft = markers.resolve(DRAFT + name);
-        deleteTree(draft);
-        Files.createDirectories(draft);
-        Files.writeString(draft.resolve(FILE), text + "\n", StandardCharsets.UTF_8);
-        sync(draft.resolve(FILE));
-        sync(draft);
+        Path temp = markers.resolve(TEMP_PREFIX + name);
+        deleteTree(temp);
+        Files.createDirectories(temp);
+        Files.writeString(temp.resolve(MARKER_FILE), text + "\n", StandardCharsets.UTF_8);
+        sync(temp.resolve(MARKER_FILE));
+        sync(temp);
         Path marker = markers.resolve(name);
-        Files.move(draft, marker, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temp, marker, StandardCopyOption.ATOMIC_MOVE);
         sync(markers);
         latest = new Marker(position, marker).info();
     }
 
     /** Finds the marker that was pushed. Waits if yet another push is moving it away at this very moment. */
-    TermIndex takeOver() throws IOException {
-        long end = System.nanoTime() + PUSH_NANOS;
+    TermIndex awaitInstalledMarker() throws IOException {
+        long end = System.nanoTime() + INSTALL_TIMEOUT_NANOS;
         while (!refresh() && System.nanoTime() - end < 0) {
-            LockSupport.parkNanos(PUSH_POLL_NANOS);
+            LockSupport.parkNanos(INSTALL_POLL_NANOS);
         }
         return newest();
     }
@@ -118,7 +118,7 @@ final class MarkerSnapshots implements StateMachineStorage {
     void sync() {
         try {
             for (Marker marker : list(directory())) {
-                sync(marker.path().resolve(FILE));
+                sync(marker.path().resolve(MARKER_FILE));
                 sync(marker.path());
             }
             sync(directory());
@@ -139,7 +139,8 @@ final class MarkerSnapshots implements StateMachineStorage {
 
     @Override
     public void cleanupOldSnapshots(@Nullable SnapshotRetentionPolicy policy) throws IOException {
-        int kept = Math.max(KEPT, policy == null ? KEPT : policy.getNumSnapshotsRetained());
+        int kept = Math.max(
+                MIN_RETAINED_MARKERS, policy == null ? MIN_RETAINED_MARKERS : policy.getNumSnapshotsRetained());
         List<Marker> markers = list(directory());
         for (Marker old : markers.subList(Math.min(kept, markers.size()), markers.size())) {
             deleteTree(old.path());
@@ -184,8 +185,8 @@ final class MarkerSnapshots implements StateMachineStorage {
     }
 
     private static Stream<Marker> marker(Path path) {
-        Matcher name = NAME.matcher(path.getFileName().toString());
-        if (!name.matches() || !Files.isRegularFile(path.resolve(FILE))) {
+        Matcher name = MARKER_NAME.matcher(path.getFileName().toString());
+        if (!name.matches() || !Files.isRegularFile(path.resolve(MARKER_FILE))) {
             return Stream.empty();
         }
         return Stream.of(
@@ -196,7 +197,7 @@ final class MarkerSnapshots implements StateMachineStorage {
      * A push moves {@code sm} aside before it moves the new one in. If a crash came between the two, the old one goes
      * back to its place: without any marker the group would replay a log whose head is gone.
      */
-    private static void cleanUp(Path markers, Path pushes) throws IOException {
+    private static void cleanUp(Path markers, Path downloadDirectory) throws IOException {
         Path parent = markers.toAbsolutePath().getParent();
         String aside = markers.getFileName() + ".tmp";
         if (parent == null || !Files.isDirectory(parent)) {
@@ -216,8 +217,8 @@ final class MarkerSnapshots implements StateMachineStorage {
                 deleteTree(leftover);
             }
         }
-        deleteAll(markers, DRAFT);
-        deleteAll(pushes, "snapshot-");
+        deleteAll(markers, TEMP_PREFIX);
+        deleteAll(downloadDirectory, "snapshot-");
     }
 
     private static void deleteAll(Path parent, String prefix) throws IOException {
@@ -265,7 +266,7 @@ final class MarkerSnapshots implements StateMachineStorage {
     private record Marker(TermIndex position, Path path) {
         SnapshotInfo info() {
             // A null checksum is computed when the file is sent.
-            FileInfo file = new FileInfo(path.resolve(FILE).toAbsolutePath(), null);
+            FileInfo file = new FileInfo(path.resolve(MARKER_FILE).toAbsolutePath(), null);
             return new MarkerInfo(position, List.of(file));
         }
     }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * One Raft group on this node: applies its log to the segment's rows in the node's store.
  *
  * <p>Ratis' snapshot is a marker that says how far the store is durable; the rows never go through Ratis. A member that
- * is behind the log gets a marker pushed and then pulls the rows from any other node, see {@link CatchUp}; until it has
+ * is behind the log gets a marker pushed and then pulls the rows from any other node, see {@link SegmentCatchUp}; until it has
  * them it is {@link #installing} and must not serve, though it may vote, append, and even be elected.
  *
  * <p>Threads: Ratis applies, snapshots and reinitializes on the group's updater thread; events come from any thread,
@@ -50,11 +50,11 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     private final GroupHooks hooks;
     private final BatchDecoder decoder;
     private final LogApplier applier;
-    private final CatchUp catchUp;
+    private final SegmentCatchUp catchUp;
     private final MarkerSnapshots markers = new MarkerSnapshots();
     private final EngineTurns turns;
     /** The last entry that Ratis handed over, applied or skipped; behind the store's position after a pull. */
-    private volatile TermIndex handed = TermIndex.INITIAL_VALUE;
+    private volatile TermIndex lastDelivered = TermIndex.INITIAL_VALUE;
 
     private volatile long configurationTerm;
     private volatile boolean paused;
@@ -82,8 +82,8 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         this.hooks = hooks;
         this.decoder = decoder;
         this.applier = new LogApplier(rows, genesis, incarnation, engine, hooks);
-        this.catchUp =
-                new CatchUp(segment, incarnation, rows, source, store::flush, cause -> hooks.fatal(segment, cause));
+        this.catchUp = new SegmentCatchUp(
+                segment, incarnation, rows, source, store::flush, cause -> hooks.fatal(segment, cause));
         this.turns = new EngineTurns(engine, rows, applier, () -> installing() || stopped());
     }
 
@@ -96,7 +96,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
 
     /** True while the rows are behind what the log starts from: no answers from here. Does not block. */
     public boolean installing() {
-        return pulling() || !applier.begun();
+        return pulling() || !applier.incarnationStarted();
     }
 
     private boolean pulling() {
@@ -105,7 +105,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
 
     /** The rows are not what the log made: they are pulled anew before the next entry is applied. Any thread. */
     public void renew() {
-        catchUp.distrust();
+        catchUp.markCorrupt();
     }
 
     /** For whoever looks at the engine between two entries, or ends the group before the next one. */
@@ -140,15 +140,15 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
 
     private void recover(RaftStorage storage) throws IOException {
         markers.init(storage);
-        handed = markers.newest();
+        lastDelivered = markers.newest();
         long logStart = MarkerSnapshots.logStart(storage);
-        if (logStart > handed.getIndex() + 1) {
+        if (logStart > lastDelivered.getIndex() + 1) {
             // Ratis would look for the missing entries without end, and could not even be closed.
             throw new IOException("the log of segment " + segment + " starts at " + logStart
-                    + ", past the newest marker " + handed + ": the node's data is damaged, replace the node");
+                    + ", past the newest marker " + lastDelivered + ": the node's data is damaged, replace the node");
         }
-        if (handed.getIndex() >= 0) {
-            catchUp.require(handed.getIndex());
+        if (lastDelivered.getIndex() >= 0) {
+            catchUp.require(lastDelivered.getIndex());
         }
     }
 
@@ -169,8 +169,8 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     public void reinitialize() {
         logRestarted();
         try {
-            TermIndex marker = markers.takeOver();
-            handed = marker; // not the store's position, which may be further: the log goes on after the marker
+            TermIndex marker = markers.awaitInstalledMarker();
+            lastDelivered = marker; // not the store's position, which may be further: the log goes on after the marker
             turns.replace(() -> catchUp.require(marker.getIndex()));
             LOG.atInfo()
                     .addKeyValue("segment", segment)
@@ -199,7 +199,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
 
     @Override
     @Nullable
-    String refusal(Batch batch) {
+    String rejectionReason(Batch batch) {
         boolean begins = batch.commands().get(0).command() instanceof BeginIncarnation;
         return (begins ? pulling() : installing()) || stopped()
                 ? "segment " + segment + " is not ready on this node"
@@ -215,7 +215,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
             Batch batch = own != null ? own.batch() : decoder.decode(data.asReadOnlyByteBuffer());
             BatchMessage.Result result = applier.apply(entry.getTerm(), entry.getIndex(), batch);
             if (own != null && result != null) {
-                own.decided(result);
+                own.setResult(result);
             }
             return result != null;
         });
@@ -238,9 +238,9 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
                 return;
             }
             // After a restart or a pull the store may be further than where Ratis starts again.
-            long stored = applier.covered();
+            long stored = applier.lastAppliedIndex();
             if (index > stored) {
-                if (!applier.begun()) {
+                if (!applier.incarnationStarted()) {
                     store.flush(); // the log that goes on from these rows cannot bring them back
                 } else {
                     Invariant.check(index == stored + 1, "entry %s after %s: there is a hole", index, stored);
@@ -252,7 +252,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
                     }
                 }
             }
-            handed = TermIndex.valueOf(term, index);
+            lastDelivered = TermIndex.valueOf(term, index);
         } catch (Throwable t) {
             failed(t);
         }
@@ -266,12 +266,12 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         if (stopped()) {
             return false;
         }
-        turns.replaceIf(() -> catchUp.renewDistrusted(applier.covered()));
+        turns.replaceIf(() -> catchUp.replaceIfCorrupt(applier.lastAppliedIndex()));
         if (catchUp.pending() && !catchUp.await(this::isClosing)) {
             stop();
             return false;
         }
-        turns.renew(markers::sync);
+        turns.finishReplacement(markers::sync);
         return true;
     }
 
@@ -293,12 +293,13 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
     @Override
     public long takeSnapshot() throws IOException {
         Position applied = rows.position();
-        if (applied == null || installing() || stopped() || applied.index() > handed.getIndex()) {
+        if (applied == null || installing() || stopped() || applied.index() > lastDelivered.getIndex()) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         Position flushed = rows.flushedPosition();
-        boolean isNews = flushed != null && flushed.sameBranch(applied) && markers.endBefore(flushed.index());
-        if (!applied.equals(flushed) && (!isNews || isClosing())) {
+        boolean flushedPastMarker =
+                flushed != null && flushed.sameBranch(applied) && markers.endBefore(flushed.index());
+        if (!applied.equals(flushed) && (!flushedPastMarker || isClosing())) {
             flush();
         }
         Position durable = rows.flushedPosition();
@@ -321,7 +322,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
 
     @Override
     public TermIndex getLastAppliedTermIndex() {
-        return handed;
+        return lastDelivered;
     }
 
     /* --------------- events --------------- */
@@ -344,7 +345,7 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
      */
     private boolean replacesAppliedEntry(long term, long index) {
         Position applied = applier.position();
-        return applier.begun() && index <= applied.index() && term > applied.term();
+        return applier.incarnationStarted() && index <= applied.index() && term > applied.term();
     }
 
     /** Comes on the updater thread, for the first entry of this leader's term, before it is handed over. */

@@ -13,7 +13,7 @@ import org.apache.ratis.statemachine.StateMachine;
  */
 public class SyncedLog implements StateMachine.DataApi {
     private long end = Long.MAX_VALUE;
-    private int cutting;
+    private int pendingTruncations;
 
     /** Index of the last entry of the group's log that is on disk; -1 if none is. */
     public static long end(RaftServer.Division division) {
@@ -29,39 +29,39 @@ public class SyncedLog implements StateMachine.DataApi {
     /** The log begins anew after a snapshot, and Ratis forgets what it still wanted to cut. */
     synchronized void restart() {
         end = Long.MAX_VALUE;
-        cutting = 0;
+        pendingTruncations = 0;
     }
 
     /** All from this entry on are replaced. */
     @Override
     public synchronized CompletableFuture<Void> truncate(long index) {
         end = Math.min(end, index - 1);
-        cutting++;
-        return new Cut();
+        pendingTruncations++;
+        return new TruncationFuture();
     }
 
     /** Called by the log's worker before it syncs what it wrote. */
     @Override
     public synchronized CompletableFuture<Void> flush(long index) {
-        if (cutting == 0) {
+        if (pendingTruncations == 0) {
             end = Long.MAX_VALUE;
         }
         return CompletableFuture.completedFuture(null);
     }
 
-    private synchronized void cut() {
-        cutting = Math.max(0, cutting - 1);
+    private synchronized void truncationDone() {
+        pendingTruncations = Math.max(0, pendingTruncations - 1);
     }
 
     /** Complete from the start; whoever gets it has cut the files. */
-    private final class Cut extends CompletableFuture<Void> {
-        Cut() {
+    private final class TruncationFuture extends CompletableFuture<Void> {
+        TruncationFuture() {
             complete(null);
         }
 
         @Override
         public Void get() {
-            cut();
+            truncationDone();
             return join();
         }
     }

@@ -66,7 +66,7 @@ public record AllocationRow(
     private static final int HAS_DUID = 0x08;
     private static final int HAS_IAID = 0x10;
     private static final int OFFERED = 0x20;
-    private static final int TO_LAST_OWNER = 0x40;
+    private static final int TO_PREVIOUS_HOLDER = 0x40;
 
     public static final int MAC_BYTES = 6;
     public static final int SUBSCRIBER_BYTES_MAX = 256;
@@ -128,7 +128,7 @@ public record AllocationRow(
                 stage,
                 attachment,
                 allocatedAtMillis,
-                left(renewedAtMillis, expiresAtMillis));
+                remainingMillis(renewedAtMillis, expiresAtMillis));
     }
 
     /** An allocation without RADIUS sessions. */
@@ -200,7 +200,7 @@ public record AllocationRow(
     }
 
     /** Of the lease when it was renewed last. */
-    private static long left(long renewedAtMillis, long expiresAtMillis) {
+    private static long remainingMillis(long renewedAtMillis, long expiresAtMillis) {
         return expiresAtMillis == 0 ? 0 : expiresAtMillis - renewedAtMillis;
     }
 
@@ -225,16 +225,16 @@ public record AllocationRow(
         return switch (stage) {
             case ACTIVE -> 0;
             case OFFERED -> OFFERED;
-            case OFFERED_AGAIN -> OFFERED | TO_LAST_OWNER;
-            case OFFERED_KEPT -> TO_LAST_OWNER;
+            case OFFERED_AGAIN -> OFFERED | TO_PREVIOUS_HOLDER;
+            case OFFERED_KEPT -> TO_PREVIOUS_HOLDER;
         };
     }
 
     private static Stage stage(int flags) {
-        return switch (flags & (OFFERED | TO_LAST_OWNER)) {
+        return switch (flags & (OFFERED | TO_PREVIOUS_HOLDER)) {
             case 0 -> Stage.ACTIVE;
             case OFFERED -> Stage.OFFERED;
-            case OFFERED | TO_LAST_OWNER -> Stage.OFFERED_AGAIN;
+            case OFFERED | TO_PREVIOUS_HOLDER -> Stage.OFFERED_AGAIN;
             default -> Stage.OFFERED_KEPT;
         };
     }
@@ -281,7 +281,7 @@ public record AllocationRow(
         if (!usage.isNone()) {
             return VERSION_SESSIONS;
         }
-        if (leaseMillis != left(renewedAtMillis, expiresAtMillis)) {
+        if (leaseMillis != remainingMillis(renewedAtMillis, expiresAtMillis)) {
             return VERSION_KEPT;
         }
         return attachedAtMillis == allocatedAtMillis ? VERSION : VERSION_MOVED;
@@ -307,7 +307,7 @@ public record AllocationRow(
         AllocType type = AllocType.ofCode(flags & TYPE_MASK);
         long expiresAt = type == AllocType.PERMANENT ? 0 : renewedAt + in.vint();
         long attachedAt = allocatedAt + (version == VERSION ? 0 : in.vint());
-        long lease = version >= VERSION_KEPT ? in.vint() : left(renewedAt, expiresAt);
+        long lease = version >= VERSION_KEPT ? in.vint() : remainingMillis(renewedAt, expiresAt);
         LeaseUsage usage = version == VERSION_SESSIONS ? LeaseUsageCodec.read(in) : LeaseUsage.NONE;
         in.end();
         return new AllocationRow(

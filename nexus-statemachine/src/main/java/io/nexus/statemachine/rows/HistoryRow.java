@@ -60,10 +60,10 @@ public record HistoryRow(
                 | (mac.length > 0 ? HAS_MAC : 0)
                 | (owner.duid().length > 0 ? HAS_DUID : 0)
                 | (owner.iaid() != 0 ? HAS_IAID : 0)
-                | (isLate() ? 0 : reason.ordinal() << REASON_SHIFT)
+                | (needsReasonByte() ? 0 : reason.ordinal() << REASON_SHIFT)
                 | (attachment.isNone() ? 0 : HAS_ATTACHMENT);
         ByteWriter out = new ByteWriter(48);
-        out.u8(isLate() ? VERSION_WITH_REASON : VERSION)
+        out.u8(needsReasonByte() ? VERSION_WITH_REASON : VERSION)
                 .u8(flags)
                 .string(owner.subscriber())
                 .raw(mac);
@@ -77,10 +77,10 @@ public record HistoryRow(
             out.string(attachment.gateway()).string(attachment.circuit());
         }
         out.vint(heldMillis);
-        return isLate() ? out.u8(reason.ordinal()).toByteArray() : out.toByteArray();
+        return needsReasonByte() ? out.u8(reason.ordinal()).toByteArray() : out.toByteArray();
     }
 
-    private boolean isLate() {
+    private boolean needsReasonByte() {
         return reason.ordinal() > REASON_MASK;
     }
 

@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 public record PoolRow(PoolEntry entry, boolean sealed, long historyFromMillis) {
     private static final int VERSION = 1;
     private static final int SEALED = 0x01;
-    private static final int FORGOT = 0x02;
+    private static final int HAS_HISTORY_START = 0x02;
     private static final int HEADER_BYTES = 2;
     private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -47,9 +47,10 @@ public record PoolRow(PoolEntry entry, boolean sealed, long historyFromMillis) {
     }
 
     public byte[] encode() {
-        boolean forgot = historyFromMillis != 0;
-        ByteWriter out = new ByteWriter().u8(VERSION).u8((sealed ? SEALED : 0) | (forgot ? FORGOT : 0));
-        return (forgot ? out.u64(historyFromMillis) : out)
+        boolean hasHistoryStart = historyFromMillis != 0;
+        ByteWriter out =
+                new ByteWriter().u8(VERSION).u8((sealed ? SEALED : 0) | (hasHistoryStart ? HAS_HISTORY_START : 0));
+        return (hasHistoryStart ? out.u64(historyFromMillis) : out)
                 .raw(PoolEntryCodec.encode(entry))
                 .toByteArray();
     }
@@ -62,12 +63,12 @@ public record PoolRow(PoolEntry entry, boolean sealed, long historyFromMillis) {
             throw in.malformed("pool row of unknown version " + version);
         }
         int flags = in.u8();
-        if ((flags & ~(SEALED | FORGOT)) != 0) {
+        if ((flags & ~(SEALED | HAS_HISTORY_START)) != 0) {
             throw in.malformed("pool row with unknown flags " + flags);
         }
-        boolean forgot = (flags & FORGOT) != 0;
-        long historyFromMillis = forgot ? in.u64() : 0;
-        int header = forgot ? HEADER_BYTES + Long.BYTES : HEADER_BYTES;
+        boolean hasHistoryStart = (flags & HAS_HISTORY_START) != 0;
+        long historyFromMillis = hasHistoryStart ? in.u64() : 0;
+        int header = hasHistoryStart ? HEADER_BYTES + Long.BYTES : HEADER_BYTES;
         ByteBuffer entry = ByteBuffer.wrap(value, header, value.length - header);
         return new PoolRow(PoolEntryCodec.decode(entry), (flags & SEALED) != 0, historyFromMillis);
     }

@@ -10,22 +10,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentPool {
     private final RowReader rows;
-    private final PoolEntry known;
-    private @Nullable PoolEntry there;
+    private final PoolEntry catalogueEntry;
+    private @Nullable PoolEntry storedEntry;
 
-    /** @param known what the catalogue says: instance and segment are the same */
-    public SegmentPool(RowReader rows, PoolEntry known) {
+    /** @param catalogueEntry what the catalogue says: instance and segment are the same */
+    public SegmentPool(RowReader rows, PoolEntry catalogueEntry) {
         this.rows = rows;
-        this.known = known;
+        this.catalogueEntry = catalogueEntry;
     }
 
     /** To be asked for only after a row of the pool was read. */
     public PoolEntry entry() {
-        PoolEntry entry = there;
+        PoolEntry entry = storedEntry;
         if (entry == null) {
-            byte[] value = rows.get(RowKeys.pool(known.instance()));
-            entry = value == null ? known : PoolRow.decode(value).entry();
-            there = entry;
+            byte[] value = rows.get(RowKeys.pool(catalogueEntry.instance()));
+            entry = value == null ? catalogueEntry : PoolRow.decode(value).entry();
+            storedEntry = entry;
         }
         return entry;
     }

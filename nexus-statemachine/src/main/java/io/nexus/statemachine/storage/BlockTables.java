@@ -20,7 +20,7 @@ final class BlockTables {
         return new LRUCache(bytes, CACHE_SHARD_BITS);
     }
 
-    static BlockBasedTableConfig in(Cache cache) {
+    static BlockBasedTableConfig config(Cache cache) {
         return new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setBlockSize(BLOCK_BYTES)

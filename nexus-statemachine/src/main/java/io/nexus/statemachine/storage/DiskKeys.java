@@ -15,8 +15,8 @@ import java.util.Arrays;
  * Part of the durable format.
  */
 final class DiskKeys {
-    static final int HASH = 8;
-    static final int PREFIX = 4;
+    static final int HASH_BYTES = 8;
+    static final int PREFIX_BYTES = 4;
 
     private DiskKeys() {}
 
@@ -26,12 +26,15 @@ final class DiskKeys {
     }
 
     static byte[] row(int prefix, byte[] key) {
-        return ByteBuffer.allocate(PREFIX + key.length).putInt(prefix).put(key).array();
+        return ByteBuffer.allocate(PREFIX_BYTES + key.length)
+                .putInt(prefix)
+                .put(key)
+                .array();
     }
 
     /** @param rowKey see {@link #row} */
     static byte[] subscriber(long hash, byte[] rowKey) {
-        return ByteBuffer.allocate(HASH + rowKey.length)
+        return ByteBuffer.allocate(HASH_BYTES + rowKey.length)
                 .putLong(hash)
                 .put(rowKey)
                 .array();
@@ -46,7 +49,7 @@ final class DiskKeys {
     }
 
     /** The first key after all that start with this one; empty if there is none such. */
-    static byte[] after(byte[] start) {
+    static byte[] upperBound(byte[] start) {
         for (int i = start.length - 1; i >= 0; i--) {
             if (start[i] != (byte) 0xff) {
                 byte[] end = Arrays.copyOf(start, i + 1);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The hashes are cut into {@value #PARTS} parts of equal size. Each is kept whole or not at all, so that what is not found is
  * not there. An entry takes 12 bytes, in tables that are half to four fifths full. Beyond the limit, parts that would have
- * to grow are given up: their subscribers are searched for on disk. See {@link HeapIndexReading} for when they come back.
+ * to grow are given up: their subscribers are searched for on disk. See {@link HeapIndexLoader} for when they come back.
  *
  * <p>Entries change after the rows that they lead to and before the write is said to be done. A reader may meet one whose row
  * has gone, and must then read both at one moment, see {@link RocksNodeStore#holdings}.
@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeapIndex {
     static final int PARTS = 256;
-    private static final int TAIL = Integer.BYTES;
+    private static final int KEY_SUFFIX_BYTES = Integer.BYTES;
     /** 2^64 divided by the golden ratio (D. E. Knuth, "The Art of Computer Programming" 3, 6.4). */
-    private static final long SPREAD = 0x9e3779b97f4a7c15L;
+    private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
 
     private final HeapIndexPart[] parts = new HeapIndexPart[PARTS];
-    private final Places places = new Places();
+    private final RowIds rowIds = new RowIds();
 
     /** @param bytes of heap at most, but for some dozen for each pool */
     HeapIndex(long bytes) {
@@ -49,13 +49,13 @@ final class HeapIndex {
     /** The keys of the subscriber's rows, in their order; null if it is not known here. */
     @Nullable
     List<byte[]> find(long hash) {
-        long[] rows = part(hash).find(within(hash));
+        long[] rows = part(hash).find(slotHash(hash));
         if (rows == null) {
             return null;
         }
         List<byte[]> found = new ArrayList<>(rows.length);
         for (long row : rows) {
-            found.add(places.rowKey(row));
+            found.add(rowIds.rowKey(row));
         }
         if (rows.length > 1) {
             found.sort(Arrays::compareUnsigned);
@@ -72,32 +72,32 @@ final class HeapIndex {
     /**
      * What a write changed. New entries come first: a subscriber who moves is never seen with none.
      *
-     * @param gone none of which is among the new ones
+     * @param removed none of which is among the new ones
      */
-    void change(List<Entry> fresh, List<Entry> gone) {
-        add(fresh);
-        for (Entry entry : gone) {
-            part(entry.hash).remove(within(entry.hash), places.of(entry.rowKey));
+    void change(List<Entry> added, List<Entry> removed) {
+        add(added);
+        for (Entry entry : removed) {
+            part(entry.hash).remove(slotHash(entry.hash), rowIds.of(entry.rowKey));
         }
-        if (!gone.isEmpty()) {
-            add(fresh); // one may have gone with the entry of another subscriber, who had the same row and looks
+        if (!removed.isEmpty()) {
+            add(added); // one may have gone with the entry of another subscriber, who had the same row and looks
             // the same here
         }
     }
 
     private void add(List<Entry> entries) {
         for (Entry entry : entries) {
-            part(entry.hash).add(within(entry.hash), places.of(entry.rowKey));
+            part(entry.hash).add(slotHash(entry.hash), rowIds.of(entry.rowKey));
         }
     }
 
     /** How many parts are kept. */
-    int kept() {
-        return (int) Arrays.stream(parts).filter(HeapIndexPart::isKept).count();
+    int residentParts() {
+        return (int) Arrays.stream(parts).filter(HeapIndexPart::isResident).count();
     }
 
-    boolean isKept(int part) {
-        return parts[part].isKept();
+    boolean isResident(int part) {
+        return parts[part].isResident();
     }
 
     /** The entries from one hash to another, both included and compared without sign, as they are now. */
@@ -114,15 +114,17 @@ final class HeapIndex {
     boolean load(int part, Disk disk) {
         int bits = Integer.numberOfTrailingZeros(PARTS);
         long from = (long) part << (Long.SIZE - bits);
-        boolean whole = false;
-        parts[part].begin();
+        boolean complete = false;
+        parts[part].beginLoad();
         try {
-            whole = disk.read(
-                    from, from | -1L >>> bits, entry -> parts[part].load(within(entry.hash), places.of(entry.rowKey)));
+            complete = disk.read(
+                    from,
+                    from | -1L >>> bits,
+                    entry -> parts[part].load(slotHash(entry.hash), rowIds.of(entry.rowKey)));
         } finally {
-            parts[part].end(whole);
+            parts[part].endLoad(complete);
         }
-        return isKept(part);
+        return isResident(part);
     }
 
     private HeapIndexPart part(long hash) {
@@ -130,42 +132,43 @@ final class HeapIndex {
     }
 
     /** Of the bits that do not choose the part. Two subscribers in a million million have the same: their rows tell. */
-    private static int within(long hash) {
-        return (int) ((hash << Integer.numberOfTrailingZeros(PARTS)) * SPREAD >>> Integer.SIZE);
+    private static int slotHash(long hash) {
+        return (int) ((hash << Integer.numberOfTrailingZeros(PARTS)) * HASH_MULTIPLIER >>> Integer.SIZE);
     }
 
     /** A row's key as one number: its last four bytes, and a number for all before them, which few rows differ in. */
-    private static final class Places {
+    private static final class RowIds {
         private final Map<ByteBuffer, Integer> numbers = new ConcurrentHashMap<>();
-        private volatile byte[][] heads = new byte[16][];
+        private volatile byte[][] keyPrefixes = new byte[16][];
 
         long of(byte[] rowKey) {
-            int length = rowKey.length - TAIL;
+            int length = rowKey.length - KEY_SUFFIX_BYTES;
             ByteBuffer key = ByteBuffer.wrap(rowKey);
             Integer number = numbers.get(key.slice(0, length));
             return (long) (number == null ? number(Arrays.copyOf(rowKey, length)) : number) << Integer.SIZE
                     | key.getInt(length) & 0xffff_ffffL;
         }
 
-        private synchronized int number(byte[] head) {
-            ByteBuffer key = ByteBuffer.wrap(head);
+        private synchronized int number(byte[] keyPrefix) {
+            ByteBuffer key = ByteBuffer.wrap(keyPrefix);
             Integer known = numbers.get(key);
             if (known != null) {
                 return known;
             }
             int number = numbers.size() + 1; // no place is 0
-            byte[][] all = number < heads.length ? heads : Arrays.copyOf(heads, 2 * heads.length);
-            all[number] = head;
-            heads = all;
+            byte[][] all =
+                    number < keyPrefixes.length ? keyPrefixes : Arrays.copyOf(keyPrefixes, 2 * keyPrefixes.length);
+            all[number] = keyPrefix;
+            keyPrefixes = all;
             numbers.put(key, number);
             return number;
         }
 
-        byte[] rowKey(long place) {
-            byte[] head = heads[(int) (place >>> Integer.SIZE)];
-            return ByteBuffer.allocate(head.length + TAIL)
-                    .put(head)
-                    .putInt((int) place)
+        byte[] rowKey(long rowId) {
+            byte[] keyPrefix = keyPrefixes[(int) (rowId >>> Integer.SIZE)];
+            return ByteBuffer.allocate(keyPrefix.length + KEY_SUFFIX_BYTES)
+                    .put(keyPrefix)
+                    .putInt((int) rowId)
                     .array();
         }
     }

@@ -11,28 +11,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeapIndexPart {
     private static final long[] NOTHING = {};
-    private static final int FIRST_SLOTS = 16;
+    private static final int INITIAL_SLOTS = 16;
     private static final int SLOT_BYTES = Integer.BYTES + Long.BYTES;
-    private static final double FULL = 0.8;
-    private static final double GROWTH = 1.4;
+    private static final double MAX_LOAD_FACTOR = 0.8;
+    private static final double GROWTH_FACTOR = 1.4;
 
     private final AtomicLong bytesLeft;
     private State state = State.ABSENT;
     private int[] hashes = {};
     /** 0: the slot is free. */
-    private long[] places = {};
+    private long[] rowIds = {};
 
     private int size;
     /** What was written while the part was read: the reader may or may not have seen it. */
-    private List<Change> meanwhile = List.of();
+    private List<Change> changesDuringLoad = List.of();
 
     private enum State {
         ABSENT,
-        BEING_READ,
-        KEPT
+        LOADING,
+        RESIDENT
     }
 
-    private record Change(boolean isNew, int hash, long place) {}
+    private record Change(boolean isNew, int hash, long rowId) {}
 
     /** @param bytesLeft for all parts together */
     HeapIndexPart(AtomicLong bytesLeft) {
@@ -41,174 +41,174 @@ final class HeapIndexPart {
 
     /** Null if the part is not kept. */
     synchronized long @Nullable [] find(int hash) {
-        if (state != State.KEPT) {
+        if (state != State.RESIDENT) {
             return null;
         }
         int count = 0;
-        int first = home(hash);
-        for (int slot = first; places[slot] != 0; slot = after(slot)) {
+        int first = homeSlot(hash);
+        for (int slot = first; rowIds[slot] != 0; slot = nextSlot(slot)) {
             count += hashes[slot] == hash ? 1 : 0;
         }
         if (count == 0) {
             return NOTHING;
         }
         long[] found = new long[count];
-        for (int slot = first; count > 0; slot = after(slot)) {
+        for (int slot = first; count > 0; slot = nextSlot(slot)) {
             if (hashes[slot] == hash) {
-                found[--count] = places[slot];
+                found[--count] = rowIds[slot];
             }
         }
         return found;
     }
 
-    synchronized boolean isKept() {
-        return state == State.KEPT;
+    synchronized boolean isResident() {
+        return state == State.RESIDENT;
     }
 
     /* --------------- writes --------------- */
 
-    synchronized void add(int hash, long place) {
-        if (state == State.KEPT) {
-            insert(hash, place);
-        } else if (state == State.BEING_READ) {
-            meanwhile.add(new Change(true, hash, place));
+    synchronized void add(int hash, long rowId) {
+        if (state == State.RESIDENT) {
+            insert(hash, rowId);
+        } else if (state == State.LOADING) {
+            changesDuringLoad.add(new Change(true, hash, rowId));
         }
     }
 
-    synchronized void remove(int hash, long place) {
-        if (state == State.KEPT) {
-            erase(hash, place);
-        } else if (state == State.BEING_READ) {
-            meanwhile.add(new Change(false, hash, place));
+    synchronized void remove(int hash, long rowId) {
+        if (state == State.RESIDENT) {
+            erase(hash, rowId);
+        } else if (state == State.LOADING) {
+            changesDuringLoad.add(new Change(false, hash, rowId));
         }
     }
 
-    private void insert(int hash, long place) {
-        int slot = slotOf(hash, place);
-        if (places[slot] != 0) {
+    private void insert(int hash, long rowId) {
+        int slot = slotOf(hash, rowId);
+        if (rowIds[slot] != 0) {
             return;
         }
-        if (size + 1 > FULL * places.length) {
+        if (size + 1 > MAX_LOAD_FACTOR * rowIds.length) {
             if (!grow()) {
                 return;
             }
-            slot = slotOf(hash, place);
+            slot = slotOf(hash, rowId);
         }
         hashes[slot] = hash;
-        places[slot] = place;
+        rowIds[slot] = rowId;
         size++;
     }
 
     /** Closes the gap, so that whoever probes needs no marks of what was there. */
-    private void erase(int hash, long place) {
-        int gap = slotOf(hash, place);
-        if (places[gap] == 0) {
+    private void erase(int hash, long rowId) {
+        int gap = slotOf(hash, rowId);
+        if (rowIds[gap] == 0) {
             return;
         }
-        for (int next = after(gap); places[next] != 0; next = after(next)) {
-            if (distance(home(hashes[next]), next) >= distance(gap, next)) {
+        for (int next = nextSlot(gap); rowIds[next] != 0; next = nextSlot(next)) {
+            if (distance(homeSlot(hashes[next]), next) >= distance(gap, next)) {
                 hashes[gap] = hashes[next];
-                places[gap] = places[next];
+                rowIds[gap] = rowIds[next];
                 gap = next;
             }
         }
-        places[gap] = 0;
+        rowIds[gap] = 0;
         size--;
     }
 
     /* --------------- slots --------------- */
 
     /** Where the entry is, or would be. */
-    private int slotOf(int hash, long place) {
-        int slot = home(hash);
-        while (places[slot] != 0 && (places[slot] != place || hashes[slot] != hash)) {
-            slot = after(slot);
+    private int slotOf(int hash, long rowId) {
+        int slot = homeSlot(hash);
+        while (rowIds[slot] != 0 && (rowIds[slot] != rowId || hashes[slot] != hash)) {
+            slot = nextSlot(slot);
         }
         return slot;
     }
 
     /** In the order of the hashes. */
-    private int home(int hash) {
-        return (int) ((hash & 0xffff_ffffL) * places.length >>> Integer.SIZE);
+    private int homeSlot(int hash) {
+        return (int) ((hash & 0xffff_ffffL) * rowIds.length >>> Integer.SIZE);
     }
 
-    private int after(int slot) {
-        return slot + 1 == places.length ? 0 : slot + 1;
+    private int nextSlot(int slot) {
+        return slot + 1 == rowIds.length ? 0 : slot + 1;
     }
 
     private int distance(int from, int to) {
-        return to >= from ? to - from : to - from + places.length;
+        return to >= from ? to - from : to - from + rowIds.length;
     }
 
     /** False if there is no room: the part is given up. */
     private boolean grow() {
         int[] oldHashes = hashes;
-        long[] oldPlaces = places;
-        if (!take((int) Math.max(FIRST_SLOTS, GROWTH * oldPlaces.length))) {
+        long[] oldRowIds = rowIds;
+        if (!allocate((int) Math.max(INITIAL_SLOTS, GROWTH_FACTOR * oldRowIds.length))) {
             return false;
         }
-        for (int slot = 0; slot < oldPlaces.length; slot++) {
-            if (oldPlaces[slot] != 0) {
-                int fresh = slotOf(oldHashes[slot], oldPlaces[slot]);
+        for (int slot = 0; slot < oldRowIds.length; slot++) {
+            if (oldRowIds[slot] != 0) {
+                int fresh = slotOf(oldHashes[slot], oldRowIds[slot]);
                 hashes[fresh] = oldHashes[slot];
-                places[fresh] = oldPlaces[slot];
+                rowIds[fresh] = oldRowIds[slot];
             }
         }
         return true;
     }
 
-    private boolean take(int slots) {
-        long more = (long) SLOT_BYTES * (slots - places.length);
+    private boolean allocate(int slots) {
+        long more = (long) SLOT_BYTES * (slots - rowIds.length);
         if (bytesLeft.addAndGet(-more) < 0) {
             bytesLeft.addAndGet(more);
-            giveUp();
+            evict();
             return false;
         }
         hashes = new int[slots];
-        places = new long[slots];
+        rowIds = new long[slots];
         return true;
     }
 
-    private void giveUp() {
-        bytesLeft.addAndGet((long) SLOT_BYTES * places.length);
+    private void evict() {
+        bytesLeft.addAndGet((long) SLOT_BYTES * rowIds.length);
         state = State.ABSENT;
         hashes = new int[0];
-        places = new long[0];
+        rowIds = new long[0];
         size = 0;
-        meanwhile = List.of();
+        changesDuringLoad = List.of();
     }
 
     /* --------------- taking over from the disk --------------- */
 
     /** From now on writes are noted: the disk may be read. */
-    synchronized void begin() {
-        if (take(FIRST_SLOTS)) {
-            state = State.BEING_READ;
-            meanwhile = new ArrayList<>();
+    synchronized void beginLoad() {
+        if (allocate(INITIAL_SLOTS)) {
+            state = State.LOADING;
+            changesDuringLoad = new ArrayList<>();
         }
     }
 
-    synchronized void load(int hash, long place) {
-        if (state == State.BEING_READ) {
-            insert(hash, place);
+    synchronized void load(int hash, long rowId) {
+        if (state == State.LOADING) {
+            insert(hash, rowId);
         }
     }
 
-    /** @param whole everything was loaded that was there when it began */
-    synchronized void end(boolean whole) {
-        if (state == State.BEING_READ && !whole) {
-            giveUp();
+    /** @param complete everything was loaded that was there when it began */
+    synchronized void endLoad(boolean complete) {
+        if (state == State.LOADING && !complete) {
+            evict();
         }
-        for (Change change : meanwhile) {
-            if (state == State.BEING_READ && change.isNew) {
-                insert(change.hash, change.place);
-            } else if (state == State.BEING_READ) {
-                erase(change.hash, change.place);
+        for (Change change : changesDuringLoad) {
+            if (state == State.LOADING && change.isNew) {
+                insert(change.hash, change.rowId);
+            } else if (state == State.LOADING) {
+                erase(change.hash, change.rowId);
             }
         }
-        if (state == State.BEING_READ) {
-            state = State.KEPT;
-            meanwhile = List.of();
+        if (state == State.LOADING) {
+            state = State.RESIDENT;
+            changesDuringLoad = List.of();
         }
     }
 }

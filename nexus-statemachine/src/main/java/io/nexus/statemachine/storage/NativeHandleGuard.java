@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * closed and nobody is inside, by whoever comes last. Thread-safe; entering and leaving may be on different threads.
  */
 final class NativeHandleGuard {
-    private static final long CLOSED = 1L << 62;
+    private static final long CLOSED_BIT = 1L << 62;
 
     /** Number of those inside, and the closed bit. */
     private final AtomicLong state = new AtomicLong();
@@ -34,7 +34,7 @@ final class NativeHandleGuard {
 
     /** Goes in; false if the gate is closed, then there is nothing to leave. */
     boolean tryEnter() {
-        if (state.getAndIncrement() >= CLOSED) {
+        if (state.getAndIncrement() >= CLOSED_BIT) {
             leave();
             return false;
         }
@@ -42,14 +42,14 @@ final class NativeHandleGuard {
     }
 
     void leave() {
-        if (state.decrementAndGet() == CLOSED) {
+        if (state.decrementAndGet() == CLOSED_BIT) {
             freeOnce();
         }
     }
 
     /** Lets nobody in any more. Does not wait. Idempotent. */
     void close() {
-        if (state.getAndUpdate(seen -> seen | CLOSED) == 0) {
+        if (state.getAndUpdate(seen -> seen | CLOSED_BIT) == 0) {
             freeOnce();
         }
     }

@@ -15,25 +15,26 @@ import org.jspecify.annotations.Nullable;
 final class PositionValidator {
     private PositionValidator() {}
 
-    static void checkCommit(int segment, @Nullable Position now, Position after, List<RowUpdate> updates) {
+    static void checkCommit(int segment, @Nullable Position current, Position after, List<RowUpdate> updates) {
         Invariant.check(after.stream() == segment, "%s committed to segment %s", after, segment);
-        if (now == null) {
+        if (current == null) {
             Invariant.check(
                     after.seq() == 1 || (after.seq() == 0 && updates.isEmpty()), "%s is no first position", after);
             return;
         }
-        Invariant.check(after.seq() == now.seq() + 1, "%s does not follow %s", after, now);
-        if (after.incarnation() > now.incarnation()) {
-            Invariant.check(after.nonce() != now.nonce(), "%s goes by the name of another branch, %s", after, now);
+        Invariant.check(after.seq() == current.seq() + 1, "%s does not follow %s", after, current);
+        if (after.incarnation() > current.incarnation()) {
+            Invariant.check(
+                    after.nonce() != current.nonce(), "%s goes by the name of another branch, %s", after, current);
             return; // the first step of a newer incarnation: its log counts from the beginning again
         }
-        Invariant.check(after.sameBranch(now), "%s is on another branch than %s", after, now);
-        Invariant.check(after.index() > now.index(), "%s is behind %s in the log", after, now);
+        Invariant.check(after.sameBranch(current), "%s is on another branch than %s", after, current);
+        Invariant.check(after.index() > current.index(), "%s is behind %s in the log", after, current);
     }
 
-    static Position advanced(int segment, @Nullable Position now, long term, long index, long clockMillis) {
-        Invariant.check(now != null, "segment %s advanced before its first position", segment);
-        Position from = Objects.requireNonNull(now);
+    static Position advanced(int segment, @Nullable Position current, long term, long index, long clockMillis) {
+        Invariant.check(current != null, "segment %s advanced before its first position", segment);
+        Position from = Objects.requireNonNull(current);
         Invariant.check(
                 index > from.index() && term >= from.term() && clockMillis >= from.clockMillis(),
                 "%s cannot go to term %s, index %s, clock %s",
@@ -44,28 +45,32 @@ final class PositionValidator {
         return from.atLog(term, index, clockMillis);
     }
 
-    static Position checkCorrection(int segment, @Nullable Position now, Recount found, Position corrected) {
-        if (!found.position().equals(now)) {
-            throw new IllegalArgumentException("recounted at " + found.position() + ", written since, now at " + now);
+    static Position checkCorrection(int segment, @Nullable Position current, Recount found, Position corrected) {
+        if (!found.position().equals(current)) {
+            throw new IllegalArgumentException(
+                    "recounted at " + found.position() + ", written since, now at " + current);
         }
-        return checkInstall(segment, now, corrected);
+        return checkInstall(segment, current, corrected);
     }
 
     /**
      * Where the store is once it has the rows of this position. At an equal seq the rows are the same however far the log
      * went on without changing any, so a store does not forget how far it has read.
      */
-    static Position checkInstall(int segment, @Nullable Position now, Position installed) {
-        if (installed.stream() != segment || (now != null && !leadsOn(now, installed))) {
-            throw new IllegalArgumentException("segment " + segment + " is at " + now + ", cannot take " + installed);
+    static Position checkInstall(int segment, @Nullable Position current, Position installed) {
+        if (installed.stream() != segment || (current != null && !isNotBehind(current, installed))) {
+            throw new IllegalArgumentException(
+                    "segment " + segment + " is at " + current + ", cannot take " + installed);
         }
-        return now != null && installed.sameBranch(now) && installed.index() < now.index()
-                ? installed.atLog(now.term(), now.index(), now.clockMillis())
+        return current != null && installed.sameBranch(current) && installed.index() < current.index()
+                ? installed.atLog(current.term(), current.index(), current.clockMillis())
                 : installed;
     }
 
-    private static boolean leadsOn(Position now, Position installed) {
-        return installed.sameBranch(now) ? installed.seq() >= now.seq() : installed.incarnation() >= now.incarnation();
+    private static boolean isNotBehind(Position current, Position installed) {
+        return installed.sameBranch(current)
+                ? installed.seq() >= current.seq()
+                : installed.incarnation() >= current.incarnation();
     }
 
     /**

@@ -20,15 +20,15 @@ import org.rocksdb.WriteOptions;
 
 /** A small RocksDB with one column family and a write-ahead log, behind a {@link NativeHandleGuard}. Thread-safe. */
 final class RecordDatabase implements AutoCloseable {
-    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final NativeResources natives = new NativeResources("the records");
 
-    private final NativeHandleGuard gate = new NativeHandleGuard("the records' store", natives::close);
+    private final NativeHandleGuard guard = new NativeHandleGuard("the records' store", natives::close);
     private final RocksDB db;
     private final WriteOptions synced;
     private final WriteOptions unsynced;
-    private final ReadOptions now;
+    private final ReadOptions readOptions;
     private final WalSyncer walSyncer;
 
     /** Visits rows until it says false. */
@@ -46,12 +46,12 @@ final class RecordDatabase implements AutoCloseable {
             throws RocksDBException {
         boolean opened = false;
         try {
-            synced = keep(new WriteOptions().setSync(true));
-            unsynced = keep(new WriteOptions());
-            now = keep(new ReadOptions());
-            BlockBasedTableConfig table = BlockTables.in(keep(BlockTables.cache(options.cacheBytes())))
-                    .setFilterPolicy(keep(new BloomFilter(10)));
-            Options settings = keep(new Options())
+            synced = register(new WriteOptions().setSync(true));
+            unsynced = register(new WriteOptions());
+            readOptions = register(new ReadOptions());
+            BlockBasedTableConfig table = BlockTables.config(register(BlockTables.cache(options.cacheBytes())))
+                    .setFilterPolicy(register(new BloomFilter(10)));
+            Options settings = register(new Options())
                     .setCreateIfMissing(true)
                     .setWriteBufferSize(options.memtableBytes() / 2)
                     .setMaxWriteBufferNumber(2)
@@ -64,8 +64,8 @@ final class RecordDatabase implements AutoCloseable {
                     .setKeepLogFileNum(2)
                     .setStatsDumpPeriodSec(0)
                     .setStatsPersistPeriodSec(0);
-            db = keep(RocksDB.open(settings, directory.toString()));
-            walSyncer = keep(WalSyncer.start("records-wal-sync", WalSyncer.INTERVAL, db::syncWal, onSyncFailure));
+            db = register(RocksDB.open(settings, directory.toString()));
+            walSyncer = register(WalSyncer.start("records-wal-sync", WalSyncer.INTERVAL, db::syncWal, onSyncFailure));
             opened = true;
         } finally {
             if (!opened) {
@@ -85,18 +85,18 @@ final class RecordDatabase implements AutoCloseable {
     }
 
     byte @Nullable [] get(byte[] key) {
-        gate.enter();
+        guard.enter();
         try {
-            return db.get(now, key);
+            return db.get(readOptions, key);
         } catch (RocksDBException e) {
             throw new StorageFailure("cannot read", e);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     void write(Change change, boolean sync) {
-        gate.enter();
+        guard.enter();
         try (WriteBatch batch = new WriteBatch()) {
             walSyncer.checkHealthy();
             change.fill(batch);
@@ -107,57 +107,57 @@ final class RecordDatabase implements AutoCloseable {
         } catch (RocksDBException e) {
             throw new StorageFailure("cannot write", e);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     /** From this key on, within its kind. */
     void scan(byte[] from, Visitor visitor) {
-        gate.enter();
-        try (RocksIterator rows = db.newIterator(now)) {
+        guard.enter();
+        try (RocksIterator rows = db.newIterator(readOptions)) {
             rows.seek(from);
             while (rows.isValid() && rows.key()[0] == from[0] && visitor.row(rows.key(), rows.value())) {
                 rows.next();
             }
             RocksView.check(rows);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     /** All of a kind, the last first. */
-    void scanDown(byte kind, Visitor visitor) {
-        gate.enter();
-        try (RocksIterator rows = db.newIterator(now)) {
+    void scanReverse(byte kind, Visitor visitor) {
+        guard.enter();
+        try (RocksIterator rows = db.newIterator(readOptions)) {
             rows.seekForPrev(new byte[] {(byte) (kind + 1)});
             while (rows.isValid() && rows.key()[0] == kind && visitor.row(rows.key(), rows.value())) {
                 rows.prev();
             }
             RocksView.check(rows);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     /** For a snapshot, which holds the gate until it is closed. */
     RocksDB enter() {
-        gate.enter();
+        guard.enter();
         return db;
     }
 
     void leave() {
-        gate.leave();
+        guard.leave();
     }
 
     @Override
     public void close() {
-        gate.close();
-        if (!gate.awaitFreed(CLOSE_NANOS)) {
+        guard.close();
+        if (!guard.awaitFreed(CLOSE_TIMEOUT_NANOS)) {
             throw new StorageFailure("somebody still reads the records, they are closed when they end");
         }
     }
 
-    private <T extends AutoCloseable> T keep(T resource) {
+    private <T extends AutoCloseable> T register(T resource) {
         return natives.add(resource);
     }
 }

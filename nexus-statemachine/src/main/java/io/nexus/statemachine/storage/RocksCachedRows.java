@@ -25,7 +25,7 @@ final class RocksCachedRows implements NodeRows {
 
     @Override
     public void holdings(long subscriberHash, HoldingVisitor visitor) {
-        List<Holding> found = store.currentHoldings(cached, subscriberHash, RocksNodeStore.ANY);
+        List<Holding> found = store.currentHoldings(cached, subscriberHash, RocksNodeStore.ANY_SEGMENT);
         if (found == null) {
             throw new NotCached(); // index and rows have to be read at one moment, which takes a snapshot
         }

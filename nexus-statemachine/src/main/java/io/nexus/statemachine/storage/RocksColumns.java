@@ -48,28 +48,28 @@ final class RocksColumns {
     private static final String POSITIONS = "positions";
     private static final byte[] FORMAT_KEY = "format".getBytes(StandardCharsets.UTF_8);
     private static final byte[] FORMAT = "nexus-store 2".getBytes(StandardCharsets.UTF_8);
-    private static final double MEMTABLE_BLOOM = 0.02;
-    private static final int FILES_TO_MERGE = 8;
+    private static final double MEMTABLE_BLOOM_RATIO = 0.02;
+    private static final int COMPACTION_TRIGGER_FILES = 8;
     /** Ten minutes of flushes under load: so long may a merge of everything take. */
-    private static final int FILES_TO_SLOW_DOWN = 64;
+    private static final int WRITE_SLOWDOWN_FILES = 64;
 
     /** The subscriber index takes one in so many bytes of the heap at most: four million entries of 512 MiB. */
-    private static final int HEAP_FOR_INDEX = 8;
+    private static final int INDEX_HEAP_DIVISOR = 8;
 
     private final NativeResources natives = new NativeResources("the store");
 
-    private final NativeHandleGuard gate = new NativeHandleGuard("the store", natives::close);
+    private final NativeHandleGuard guard = new NativeHandleGuard("the store", natives::close);
     private final RocksDB db;
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
     private final WriteOptions writeOptions;
     private final WalSyncer walSyncer;
     private final FlushOptions flushOptions;
     private final HeapIndex heapIndex;
-    private final RareRows rareRows = new RareRows();
+    private final RareRowCounter rareRows = new RareRowCounter();
     /** Reads of the present; a row is looked up by its whole key. */
-    final ReadOptions now;
+    final ReadOptions latest;
     /** Iterations within one subscriber. */
-    final ReadOptions nowBySubscriber;
+    final ReadOptions latestBySubscriber;
     /** The same for who must not wait for a disk. */
     final ReadOptions cached;
 
@@ -78,21 +78,21 @@ final class RocksColumns {
     private RocksColumns(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure)
             throws RocksDBException {
         boolean opened = false;
-        heapIndex = new HeapIndex(Runtime.getRuntime().maxMemory() / HEAP_FOR_INDEX);
+        heapIndex = new HeapIndex(Runtime.getRuntime().maxMemory() / INDEX_HEAP_DIVISOR);
         try {
-            writeOptions = keep(new WriteOptions().setDisableWAL(!options.flushOnClose()));
-            flushOptions = keep(new FlushOptions().setWaitForFlush(true));
-            now = keep(new ReadOptions());
-            nowBySubscriber = keep(new ReadOptions().setPrefixSameAsStart(true));
-            cached = keep(new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER));
+            writeOptions = register(new WriteOptions().setDisableWAL(!options.flushOnClose()));
+            flushOptions = register(new FlushOptions().setWaitForFlush(true));
+            latest = register(new ReadOptions());
+            latestBySubscriber = register(new ReadOptions().setPrefixSameAsStart(true));
+            cached = register(new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER));
             cachedBySubscriber =
-                    keep(new ReadOptions().setPrefixSameAsStart(true).setReadTier(ReadTier.BLOCK_CACHE_TIER));
+                    register(new ReadOptions().setPrefixSameAsStart(true).setReadTier(ReadTier.BLOCK_CACHE_TIER));
             List<ColumnFamilyDescriptor> columns = columns(options);
             checkColumns(directory, columns);
-            db = RocksDB.open(keep(database(options)), directory.toString(), columns, handles);
+            db = RocksDB.open(register(database(options)), directory.toString(), columns, handles);
             natives.add(db);
             handles.forEach(natives::add);
-            walSyncer = keep(WalSyncer.start("store-wal-sync", WalSyncer.INTERVAL, db::syncWal, onSyncFailure));
+            walSyncer = register(WalSyncer.start("store-wal-sync", WalSyncer.INTERVAL, db::syncWal, onSyncFailure));
             opened = true;
         } finally {
             if (!opened) {
@@ -110,7 +110,7 @@ final class RocksColumns {
                 columns.checkFormat();
                 return columns;
             } catch (RuntimeException e) {
-                columns.gate.close();
+                columns.guard.close();
                 throw e;
             }
         } catch (RocksDBException | IOException e) {
@@ -121,22 +121,22 @@ final class RocksColumns {
     /* --------------- access --------------- */
 
     void enter() {
-        gate.enter();
+        guard.enter();
     }
 
     /** Goes in; false if the store is closed, then there is nothing to leave. */
     boolean tryEnter() {
-        return gate.tryEnter();
+        return guard.tryEnter();
     }
 
     void leave() {
-        gate.leave();
+        guard.leave();
     }
 
     /** Lets nobody in any more and waits for those inside; false if somebody still is after this time. */
     boolean close(long nanos) {
-        gate.close();
-        return gate.awaitFreed(nanos);
+        guard.close();
+        return guard.awaitFreed(nanos);
     }
 
     RocksDB db() {
@@ -161,7 +161,7 @@ final class RocksColumns {
     }
 
     /** Whoever writes rows of that kind tells it before, and after they are gone. */
-    RareRows rareRows() {
+    RareRowCounter rareRows() {
         return rareRows;
     }
 
@@ -181,7 +181,7 @@ final class RocksColumns {
 
     List<byte @Nullable []> getRows(List<byte[]> keys) {
         try {
-            return db.multiGetAsList(now, Collections.nCopies(keys.size(), rows()), keys);
+            return db.multiGetAsList(latest, Collections.nCopies(keys.size(), rows()), keys);
         } catch (RocksDBException e) {
             throw new StorageFailure("cannot read", e);
         }
@@ -258,34 +258,34 @@ final class RocksColumns {
     }
 
     private List<ColumnFamilyDescriptor> columns(StoreOptions options) {
-        Cache cache = keep(BlockTables.cache(options.cacheBytes()));
-        BloomFilter bloom = keep(new BloomFilter(10));
+        Cache cache = register(BlockTables.cache(options.cacheBytes()));
+        BloomFilter bloom = register(new BloomFilter(10));
         BlockBasedTableConfig byKey =
-                BlockTables.in(cache).setFilterPolicy(bloom).setWholeKeyFiltering(true);
+                BlockTables.config(cache).setFilterPolicy(bloom).setWholeKeyFiltering(true);
         BlockBasedTableConfig byPrefix =
-                BlockTables.in(cache).setFilterPolicy(bloom).setWholeKeyFiltering(false);
+                BlockTables.config(cache).setFilterPolicy(bloom).setWholeKeyFiltering(false);
         return List.of(
-                column(RocksDB.DEFAULT_COLUMN_FAMILY, options).build(BlockTables.in(cache)),
+                column(RocksDB.DEFAULT_COLUMN_FAMILY, options).build(BlockTables.config(cache)),
                 column(ROWS.getBytes(StandardCharsets.UTF_8), options).build(byKey),
                 column(SUBSCRIBERS.getBytes(StandardCharsets.UTF_8), options)
                         .prefixed()
                         .build(byPrefix),
-                column(POSITIONS.getBytes(StandardCharsets.UTF_8), options).build(BlockTables.in(cache)));
+                column(POSITIONS.getBytes(StandardCharsets.UTF_8), options).build(BlockTables.config(cache)));
     }
 
     /**
      * Logs are cut by flushing, every few seconds under load, so there are many small files. Files of like size are merged,
-     * once there are {@value #FILES_TO_MERGE}: each row is written half as often as with levels, and a look at so many filters costs
+     * once there are {@value #COMPACTION_TRIGGER_FILES}: each row is written half as often as with levels, and a look at so many filters costs
      * a reader next to nothing.
      */
     private Column column(byte[] name, StoreOptions options) {
         return new Column(
                 name,
-                keep(new ColumnFamilyOptions()
+                register(new ColumnFamilyOptions()
                         .setCompactionStyle(CompactionStyle.UNIVERSAL)
-                        .setLevel0FileNumCompactionTrigger(FILES_TO_MERGE)
-                        .setLevel0SlowdownWritesTrigger(FILES_TO_SLOW_DOWN)
-                        .setLevel0StopWritesTrigger(2 * FILES_TO_SLOW_DOWN)
+                        .setLevel0FileNumCompactionTrigger(COMPACTION_TRIGGER_FILES)
+                        .setLevel0SlowdownWritesTrigger(WRITE_SLOWDOWN_FILES)
+                        .setLevel0StopWritesTrigger(2 * WRITE_SLOWDOWN_FILES)
                         .setWriteBufferSize(options.memtableBytes() / 2)
                         .setMaxWriteBufferNumber(3)
                         .setCompressionType(CompressionType.LZ4_COMPRESSION)
@@ -295,7 +295,8 @@ final class RocksColumns {
     private record Column(
             @SuppressWarnings("ArrayRecordComponent") byte[] name, ColumnFamilyOptions options) {
         Column prefixed() {
-            options.useFixedLengthPrefixExtractor(DiskKeys.HASH).setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM);
+            options.useFixedLengthPrefixExtractor(DiskKeys.HASH_BYTES)
+                    .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO);
             return this;
         }
 
@@ -323,7 +324,7 @@ final class RocksColumns {
     private void checkFormat() throws RocksDBException {
         byte[] format = db.get(FORMAT_KEY);
         if (format == null) {
-            try (var iterator = db.newIterator(positions(), now)) {
+            try (var iterator = db.newIterator(positions(), latest)) {
                 iterator.seekToFirst();
                 iterator.status();
                 if (iterator.isValid()) {
@@ -341,7 +342,7 @@ final class RocksColumns {
         }
     }
 
-    private <T extends AutoCloseable> T keep(T resource) {
+    private <T extends AutoCloseable> T register(T resource) {
         return natives.add(resource);
     }
 }

@@ -16,19 +16,19 @@ final class RocksHolders implements Holders {
     private final RocksColumns columns;
     private final RocksView view;
     private final IntSupplier prefix;
-    private final Holders careful;
+    private final Holders fallback;
     private boolean entered;
     private @Nullable RocksIterator index;
 
     /**
      * @param prefix segment and generation, see {@link DiskKeys#prefix}
-     * @param careful asked where index and rows do not agree: somebody puts the index right at this moment
+     * @param fallback asked where index and rows do not agree: somebody puts the index right at this moment
      */
-    RocksHolders(RocksColumns columns, RocksView view, IntSupplier prefix, Holders careful) {
+    RocksHolders(RocksColumns columns, RocksView view, IntSupplier prefix, Holders fallback) {
         this.columns = columns;
         this.view = view;
         this.prefix = prefix;
-        this.careful = careful;
+        this.fallback = fallback;
     }
 
     @Override
@@ -39,9 +39,9 @@ final class RocksHolders implements Holders {
         List<byte[]> rowKeys = columns.heapIndex().find(subscriberHash);
         List<RocksView.Holding> found = rowKeys != null
                 ? view.holdings(rowKeys, subscriberHash, wanted)
-                : view.holdings(opened(), subscriberHash, wanted);
+                : view.holdings(indexIterator(), subscriberHash, wanted);
         if (found == null) {
-            careful.holdings(subscriberHash, visitor);
+            fallback.holdings(subscriberHash, visitor);
         } else {
             found.forEach(holding -> visitor.row(holding.key(), holding.value()));
         }
@@ -54,7 +54,7 @@ final class RocksHolders implements Holders {
         }
     }
 
-    private RocksIterator opened() {
+    private RocksIterator indexIterator() {
         RocksIterator open = index;
         if (open == null) {
             open = view.subscriberIndex();

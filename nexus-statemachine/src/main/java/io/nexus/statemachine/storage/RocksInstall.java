@@ -12,9 +12,9 @@ final class RocksInstall implements SegmentStore.Install {
     private final RocksNodeStore node;
     private final RocksColumns columns;
     private final int prefix;
-    private final Tally tally;
+    private final RowTotals tally;
     private final RowBatch batch;
-    private byte @Nullable [] last;
+    private byte @Nullable [] lastKey;
     private boolean open = true;
     private boolean finished;
 
@@ -23,18 +23,18 @@ final class RocksInstall implements SegmentStore.Install {
         this.node = node;
         this.columns = node.columns();
         this.prefix = prefix;
-        this.tally = new Tally(node.rule(), null);
+        this.tally = new RowTotals(node.rule(), null);
         this.batch = new RowBatch(columns, prefix, tally);
     }
 
     @Override
     public void put(byte[] key, byte[] value) {
-        check();
-        byte[] before = last;
+        checkActive();
+        byte[] before = lastKey;
         if (before != null && Arrays.compareUnsigned(before, key) >= 0) {
             throw new IllegalArgumentException("rows come out of order");
         }
-        last = key;
+        lastKey = key;
         columns.enter();
         try {
             batch.change(key, null, value);
@@ -48,15 +48,15 @@ final class RocksInstall implements SegmentStore.Install {
 
     @Override
     public void finish(Position position) {
-        check();
-        Position here = PositionValidator.checkInstall(segment.segment(), segment.position(), position);
-        StoredPosition fresh = new StoredPosition(prefix & 0xffff, tally.verify(here));
+        checkActive();
+        Position validated = PositionValidator.checkInstall(segment.segment(), segment.position(), position);
+        StoredPosition installed = new StoredPosition(prefix & 0xffff, tally.verify(validated));
         columns.enter();
         try {
-            batch.position(fresh);
+            batch.position(installed);
             batch.write();
             node.flush();
-            int old = node.swap(segment, fresh);
+            int old = node.swap(segment, installed);
             finished = true;
             node.sweep(old);
         } finally {
@@ -64,7 +64,7 @@ final class RocksInstall implements SegmentStore.Install {
         }
     }
 
-    private void check() {
+    private void checkActive() {
         if (!open || finished) {
             throw new IllegalStateException("the install is over");
         }

@@ -24,15 +24,15 @@ import org.slf4j.LoggerFactory;
 public final class RocksNodeStore implements NodeStore {
     private static final Logger LOG = LoggerFactory.getLogger(RocksNodeStore.class);
     private static final int LAST_SEGMENT = 0xfffe;
-    static final int ANY = -1;
-    private static final int SWEEP_BYTES = 64 << 10;
-    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    static final int ANY_SEGMENT = -1;
+    private static final int SWEEP_BATCH_BYTES = 64 << 10;
+    private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final RocksColumns columns;
     private final IndexRule rule;
     private final RocksView view;
     private final NodeRows cached;
-    private final HeapIndexReading indexReading;
+    private final HeapIndexLoader indexLoader;
     private final Map<Integer, RocksSegmentStore> segments = new ConcurrentHashMap<>();
     private final SharedFlush sharedFlush = new SharedFlush(this::flushNow);
     /** Replacements of generations, begun and done: who reads many segments must not meet one. */
@@ -45,8 +45,8 @@ public final class RocksNodeStore implements NodeStore {
     private RocksNodeStore(RocksColumns columns, IndexRule rule) {
         this.columns = columns;
         this.rule = rule;
-        this.indexReading = new HeapIndexReading(columns.heapIndex(), this::readIndex);
-        this.view = new RocksView(columns, rule, columns.now, columns.nowBySubscriber, columns.heapIndex());
+        this.indexLoader = new HeapIndexLoader(columns.heapIndex(), this::readIndex);
+        this.view = new RocksView(columns, rule, columns.latest, columns.latestBySubscriber, columns.heapIndex());
         this.cached = new RocksCachedRows(
                 this, new RocksView(columns, rule, columns.cached, columns.cachedBySubscriber, columns.heapIndex()));
     }
@@ -113,7 +113,7 @@ public final class RocksNodeStore implements NodeStore {
 
     @Override
     public void holdings(long subscriberHash, HoldingVisitor visitor) {
-        for (RocksView.Holding holding : holdings(subscriberHash, ANY)) {
+        for (RocksView.Holding holding : holdings(subscriberHash, ANY_SEGMENT)) {
             visitor.row(holding.segment(), holding.key(), holding.value());
         }
     }
@@ -140,7 +140,7 @@ public final class RocksNodeStore implements NodeStore {
         }
         columns.enter();
         try (RocksSnapshot snapshot = new RocksSnapshot(columns, rule, 0)) {
-            return snapshot.holdings(hash, prefix -> segment == ANY || segment == prefix >>> 16);
+            return snapshot.holdings(hash, prefix -> segment == ANY_SEGMENT || segment == prefix >>> 16);
         } finally {
             columns.leave();
         }
@@ -148,14 +148,14 @@ public final class RocksNodeStore implements NodeStore {
 
     /** Null if what was read may not be of one moment. */
     @Nullable
-    List<RocksView.Holding> currentHoldings(RocksView through, long hash, int segment) {
+    List<RocksView.Holding> currentHoldings(RocksView readView, long hash, int segment) {
         columns.enter();
         try {
             long done = swapsDone.get();
             if (done != swapsBegun.get()) {
                 return null;
             }
-            List<RocksView.Holding> found = through.holdings(hash, prefix -> isCurrent(prefix, segment));
+            List<RocksView.Holding> found = readView.holdings(hash, prefix -> isCurrent(prefix, segment));
             return done == swapsBegun.get() ? found : null;
         } finally {
             columns.leave();
@@ -164,7 +164,7 @@ public final class RocksNodeStore implements NodeStore {
 
     private boolean isCurrent(int prefix, int wantedSegment) {
         int segment = prefix >>> 16;
-        return (wantedSegment == ANY || wantedSegment == segment)
+        return (wantedSegment == ANY_SEGMENT || wantedSegment == segment)
                 && segment(segment).generation() == (prefix & 0xffff);
     }
 
@@ -199,12 +199,12 @@ public final class RocksNodeStore implements NodeStore {
 
     @Override
     public double subscribersInMemory() {
-        return (double) columns.heapIndex().kept() / HeapIndex.PARTS;
+        return (double) columns.heapIndex().residentParts() / HeapIndex.PARTS;
     }
 
     @Override
     public void close() {
-        if (!columns.close(CLOSE_NANOS)) {
+        if (!columns.close(CLOSE_TIMEOUT_NANOS)) {
             LOG.atError().log("somebody still reads the store, it is closed when they end");
         }
     }
@@ -224,10 +224,10 @@ public final class RocksNodeStore implements NodeStore {
     }
 
     /** Puts a written and flushed generation in the place of the current one, and tells the prefix of the old rows. */
-    int swap(RocksSegmentStore segment, StoredPosition fresh) {
+    int swap(RocksSegmentStore segment, StoredPosition installed) {
         swapsBegun.incrementAndGet();
         try {
-            return segment.installed(fresh);
+            return segment.installed(installed);
         } finally {
             swapsDone.incrementAndGet();
         }
@@ -235,17 +235,17 @@ public final class RocksNodeStore implements NodeStore {
 
     /** Deletes a generation that is not the current one of its segment; the caller holds the gate. */
     void sweep(int prefix) {
-        try (RowBatch batch = new RowBatch(columns, prefix, new Tally(rule, null))) {
+        try (RowBatch batch = new RowBatch(columns, prefix, new RowTotals(rule, null))) {
             view.scan(prefix, new byte[0], (key, value) -> {
-                batch.forget(key, value, rule);
-                if (batch.bytes() >= SWEEP_BYTES) {
+                batch.unindexRow(key, value, rule);
+                if (batch.bytes() >= SWEEP_BATCH_BYTES) {
                     batch.write();
                 }
             });
             batch.deleteAll();
             batch.write();
         }
-        indexReading.begin(); // the rows that took their place may have found no room
+        indexLoader.start(); // the rows that took their place may have found no room
     }
 
     /* --------------- opening --------------- */
@@ -253,7 +253,7 @@ public final class RocksNodeStore implements NodeStore {
     private void load() {
         columns.enter();
         try {
-            try (RocksIterator positions = columns.db().newIterator(columns.positions(), columns.now)) {
+            try (RocksIterator positions = columns.db().newIterator(columns.positions(), columns.latest)) {
                 for (positions.seekToFirst(); positions.isValid(); positions.next()) {
                     int segment = DiskKeys.segment(positions.key());
                     StoredPosition stored = StoredPosition.decode(positions.value());
@@ -262,7 +262,7 @@ public final class RocksNodeStore implements NodeStore {
                 RocksView.check(positions);
             }
             sweepLeftovers();
-            indexReading.begin();
+            indexLoader.start();
         } finally {
             columns.leave();
         }
@@ -301,7 +301,7 @@ public final class RocksNodeStore implements NodeStore {
             view.scan(
                     prefix,
                     new byte[] {rule.rareKind()},
-                    (key, value) -> columns.rareRows().appear(1));
+                    (key, value) -> columns.rareRows().add(1));
             if (segment(prefix >>> 16).generation() != (prefix & 0xffff)) {
                 LOG.atInfo().addKeyValue("segment", prefix >>> 16).log("sweeping rows of an unfinished install");
                 sweep(prefix);
@@ -312,7 +312,7 @@ public final class RocksNodeStore implements NodeStore {
 
     /** The first prefix that has rows, from this one on. */
     private @Nullable Integer firstPrefix(int from) {
-        try (RocksIterator rows = columns.db().newIterator(columns.rows(), columns.now)) {
+        try (RocksIterator rows = columns.db().newIterator(columns.rows(), columns.latest)) {
             rows.seek(DiskKeys.row(from, new byte[0]));
             RocksView.check(rows);
             return rows.isValid() ? ByteBuffer.wrap(rows.key()).getInt() : null;

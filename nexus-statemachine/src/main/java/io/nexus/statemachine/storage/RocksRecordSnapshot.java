@@ -57,7 +57,7 @@ final class RocksRecordSnapshot implements RecordSnapshot {
 
     @Override
     public Cursor beyond(VersionVector known) {
-        return new Beyond(known);
+        return new MissingRevisionsCursor(known);
     }
 
     private RocksIterator iterator() {
@@ -86,17 +86,17 @@ final class RocksRecordSnapshot implements RecordSnapshot {
     }
 
     /** One origin after the other, from where the other node is. */
-    private final class Beyond implements Cursor {
+    private final class MissingRevisionsCursor implements Cursor {
         private final VersionVector known;
         private final Iterator<Map.Entry<Origin, Long>> origins;
         private final RocksIterator dots = iterator();
         private byte[] start = new byte[0];
 
-        Beyond(VersionVector known) {
+        MissingRevisionsCursor(VersionVector known) {
             this.known = known;
             // What came early counts too: it may have replaced what the vector claims.
-            VersionVector here = state.vector().join(state.ahead());
-            this.origins = here.beyond(known).seqs().entrySet().iterator();
+            VersionVector local = state.vector().join(state.ahead());
+            this.origins = local.beyond(known).seqs().entrySet().iterator();
         }
 
         @Override

@@ -32,12 +32,12 @@ public final class RocksRecordStore implements RecordDisk {
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksRecordStore.class);
     private static final byte[] FORMAT = "nexus-records 1".getBytes(StandardCharsets.UTF_8);
-    private static final int CLEAN = 1;
-    private static final int WHOLE = 2;
+    private static final int CLEAN_FLAG = 1;
+    private static final int COMPLETE_FLAG = 2;
 
     private final RecordDatabase database;
     private volatile RecordState state;
-    private long conflictsEnd;
+    private long nextConflictNumber;
 
     private RocksRecordStore(RecordDatabase database) {
         this.database = database;
@@ -83,11 +83,11 @@ public final class RocksRecordStore implements RecordDisk {
         byte[] stored = database.get(RecordKeys.STATE);
         state = stored == null ? RecordState.EMPTY : StateCodec.decode(stored);
         List<byte[]> last = new ArrayList<>();
-        database.scanDown(RecordKeys.CONFLICT, (key, value) -> {
+        database.scanReverse(RecordKeys.CONFLICT, (key, value) -> {
             last.add(key);
             return false;
         });
-        conflictsEnd = last.isEmpty() ? 0 : RecordKeys.conflictNumber(last.get(0)) + 1;
+        nextConflictNumber = last.isEmpty() ? 0 : RecordKeys.conflictNumber(last.get(0)) + 1;
     }
 
     /* --------------- lives --------------- */
@@ -101,14 +101,14 @@ public final class RocksRecordStore implements RecordDisk {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         long incarnation = in.getLong();
         byte flags = in.get();
-        return new RecordLife(incarnation, (flags & CLEAN) != 0, (flags & WHOLE) != 0);
+        return new RecordLife(incarnation, (flags & CLEAN_FLAG) != 0, (flags & COMPLETE_FLAG) != 0);
     }
 
     @Override
     public void keep(RecordLife life) {
         byte[] bytes = ByteBuffer.allocate(9)
                 .putLong(life.incarnation())
-                .put((byte) ((life.clean() ? CLEAN : 0) | (life.whole() ? WHOLE : 0)))
+                .put((byte) ((life.clean() ? CLEAN_FLAG : 0) | (life.whole() ? COMPLETE_FLAG : 0)))
                 .array();
         database.write(batch -> batch.put(RecordKeys.LIFE, bytes), true);
     }
@@ -157,7 +157,7 @@ public final class RocksRecordStore implements RecordDisk {
     @Override
     public List<Conflict> conflicts(int max) {
         List<Conflict> found = new ArrayList<>();
-        database.scanDown(RecordKeys.CONFLICT, (key, value) -> {
+        database.scanReverse(RecordKeys.CONFLICT, (key, value) -> {
             found.add(StateCodec.decodeConflict(value));
             return found.size() < max;
         });
@@ -166,13 +166,13 @@ public final class RocksRecordStore implements RecordDisk {
 
     @Override
     public void commit(RecordBatch batch, boolean durable) {
-        long end = conflictsEnd + batch.conflicts().size();
+        long end = nextConflictNumber + batch.conflicts().size();
         database.write(
                 rows -> {
                     for (RecordBatch.Change change : batch.changes()) {
                         put(rows, change);
                     }
-                    long number = conflictsEnd;
+                    long number = nextConflictNumber;
                     for (Conflict conflict : batch.conflicts()) {
                         rows.put(RecordKeys.conflict(number), StateCodec.encode(conflict));
                         if (number >= CONFLICTS_MAX) {
@@ -183,7 +183,7 @@ public final class RocksRecordStore implements RecordDisk {
                     rows.put(RecordKeys.STATE, StateCodec.encode(batch.after()));
                 },
                 durable);
-        conflictsEnd = end;
+        nextConflictNumber = end;
         state = batch.after();
     }
 

@@ -21,7 +21,7 @@ final class RocksSegmentStore implements SegmentStore {
     private final RocksView view;
     private final AtomicBoolean installing = new AtomicBoolean();
     /** Held for each write: rows and index must not change while entries of the index are put right. */
-    private final Object writing = new Object();
+    private final Object writeLock = new Object();
 
     /** Null before the first write. Replaced after the write that made it true. */
     private volatile @Nullable StoredPosition stored;
@@ -84,12 +84,12 @@ final class RocksSegmentStore implements SegmentStore {
         return get(view, key);
     }
 
-    byte @Nullable [] get(RocksView through, byte[] key) {
+    byte @Nullable [] get(RocksView readView, byte[] key) {
         columns.enter();
         try {
             while (true) {
                 int prefix = prefix();
-                byte[] value = through.get(prefix, key);
+                byte[] value = readView.get(prefix, key);
                 // Absent may mean swept, if another generation took the place of this one.
                 if (value != null || prefix == prefix()) {
                     return value;
@@ -154,9 +154,9 @@ final class RocksSegmentStore implements SegmentStore {
 
     @Override
     public Position commit(Position after, List<RowUpdate> updates) {
-        Position now = position();
-        PositionValidator.checkCommit(segment, now, after, updates);
-        return write(new Tally(rule, now), updates, tally -> tally.label(after));
+        Position current = position();
+        PositionValidator.checkCommit(segment, current, after, updates);
+        return write(new RowTotals(rule, current), updates, tally -> tally.applyTo(after));
     }
 
     @Override
@@ -165,7 +165,7 @@ final class RocksSegmentStore implements SegmentStore {
         try {
             List<RowUpdate> updates = PositionValidator.updates(step.changes(), this::valuesOf);
             PositionValidator.checkCommit(segment, position(), step.after(), updates);
-            return write(new Tally(rule, position()), updates, tally -> tally.verify(step.after()));
+            return write(new RowTotals(rule, position()), updates, tally -> tally.verify(step.after()));
         } finally {
             columns.leave();
         }
@@ -173,11 +173,11 @@ final class RocksSegmentStore implements SegmentStore {
 
     @Override
     public void correct(Recount found, Position position, List<RowChange> changes) {
-        Position here = PositionValidator.checkCorrection(segment, position(), found, position);
+        Position validated = PositionValidator.checkCorrection(segment, position(), found, position);
         columns.enter();
         try {
             List<RowUpdate> updates = PositionValidator.updates(changes, this::valuesOf);
-            write(Tally.of(rule, found), updates, tally -> tally.verify(here));
+            write(RowTotals.of(rule, found), updates, tally -> tally.verify(validated));
         } finally {
             columns.leave();
         }
@@ -194,7 +194,7 @@ final class RocksSegmentStore implements SegmentStore {
         return columns.getRows(diskKeys);
     }
 
-    private Position write(Tally tally, List<RowUpdate> updates, Function<Tally, Position> label) {
+    private Position write(RowTotals tally, List<RowUpdate> updates, Function<RowTotals, Position> label) {
         StoredPosition before = stored;
         int generation = before == null ? StoredPosition.generationAfter(0) : before.generation();
         columns.enter();
@@ -204,7 +204,7 @@ final class RocksSegmentStore implements SegmentStore {
             }
             StoredPosition next = new StoredPosition(generation, label.apply(tally));
             batch.position(next);
-            synchronized (writing) {
+            synchronized (writeLock) {
                 batch.write();
             }
             stored = next;
@@ -219,7 +219,7 @@ final class RocksSegmentStore implements SegmentStore {
     public void advance(long term, long index, long clockMillis) {
         Position next = PositionValidator.advanced(segment, position(), term, index, clockMillis);
         columns.enter();
-        try (RowBatch batch = new RowBatch(columns, prefix(), new Tally(rule, next))) {
+        try (RowBatch batch = new RowBatch(columns, prefix(), new RowTotals(rule, next))) {
             StoredPosition advanced = new StoredPosition(generation(), next);
             batch.position(advanced);
             batch.write();
@@ -233,11 +233,11 @@ final class RocksSegmentStore implements SegmentStore {
     public synchronized void mendIndex(List<IndexEntry> suspects) { // no other generation takes over meanwhile
         columns.enter();
         try {
-            synchronized (writing) {
+            synchronized (writeLock) {
                 int prefix = prefix();
-                try (RowBatch batch = new RowBatch(columns, prefix, new Tally(rule, null))) {
+                try (RowBatch batch = new RowBatch(columns, prefix, new RowTotals(rule, null))) {
                     for (IndexEntry suspect : suspects) {
-                        batch.mend(suspect, view.get(prefix, suspect.key()), rule);
+                        batch.repairIndexEntry(suspect, view.get(prefix, suspect.key()), rule);
                     }
                     batch.write();
                 }

@@ -22,7 +22,7 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
     private final ReadOptions bySubscriber;
     private final RocksView view;
     private final @Nullable StoredPosition stored;
-    private final NativeHandleGuard gate = new NativeHandleGuard("the snapshot", this::free);
+    private final NativeHandleGuard guard = new NativeHandleGuard("the snapshot", this::free);
 
     RocksSnapshot(RocksColumns columns, IndexRule rule, int segment) {
         columns.enter();
@@ -48,13 +48,13 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
 
     /** All allocations of a subscriber in the segments that are wanted, by prefix. */
     List<RocksView.Holding> holdings(long hash, IntPredicate wanted) {
-        gate.enter();
+        guard.enter();
         try {
             List<RocksView.Holding> found = view.holdings(hash, prefix -> wanted.test(prefix) && isCurrent(prefix));
             Invariant.check(found != null, "the subscriber index names rows that are not there, hash %x", hash);
             return Objects.requireNonNull(found);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
@@ -78,82 +78,82 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-        gate.enter();
+        guard.enter();
         try {
             return view.get(prefix(), key);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     @Override
     public void scan(byte[] prefix, RowVisitor visitor) {
-        gate.enter();
+        guard.enter();
         try {
             view.scan(prefix(), prefix, visitor);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     @Override
     public void scan(byte[] prefix, byte[] from, RowTaker visitor) {
-        gate.enter();
+        guard.enter();
         try {
             view.scan(prefix(), prefix, from, () -> true, visitor);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     @Override
     public void scanRange(byte[] from, byte[] to, RowVisitor visitor) {
-        gate.enter();
+        guard.enter();
         try {
             view.scanRange(prefix(), from, to, visitor);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     @Override
-    public Recount recount(IntConsumer pace, RowVisitor also) {
-        Counter counter = new Counter(new Tally(rule, null), pace, also);
+    public Recount recount(IntConsumer throttle, RowVisitor visitor) {
+        Counter counter = new Counter(new RowTotals(rule, null), throttle, visitor);
         scanRange(new byte[0], new byte[0], counter);
         return counter.tally.recounted(position(), counter.rows, counter.bytes);
     }
 
     @Override
-    public void scanIndex(IntConsumer pace, SegmentStore.IndexVisitor visitor) {
-        gate.enter();
+    public void scanIndex(IntConsumer throttle, SegmentStore.IndexVisitor visitor) {
+        guard.enter();
         try {
-            view.scanIndex(prefix(), pace, visitor);
+            view.scanIndex(prefix(), throttle, visitor);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     @Override
     public boolean isIndexed(long subscriberHash, byte[] key) {
-        gate.enter();
+        guard.enter();
         try {
             return view.isIndexed(prefix(), subscriberHash, key);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     private static final class Counter implements RowVisitor {
-        private final Tally tally;
-        private final IntConsumer pace;
-        private final RowVisitor also;
+        private final RowTotals tally;
+        private final IntConsumer throttle;
+        private final RowVisitor visitor;
         private long rows;
         private long bytes;
 
-        private Counter(Tally tally, IntConsumer pace, RowVisitor also) {
+        private Counter(RowTotals tally, IntConsumer throttle, RowVisitor visitor) {
             this.tally = tally;
-            this.pace = pace;
-            this.also = also;
+            this.throttle = throttle;
+            this.visitor = visitor;
         }
 
         @Override
@@ -161,8 +161,8 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
             tally.add(key, value);
             rows++;
             bytes += key.length + value.length;
-            pace.accept(key.length + value.length);
-            also.row(key, value);
+            throttle.accept(key.length + value.length);
+            visitor.row(key, value);
         }
     }
 
@@ -176,7 +176,7 @@ final class RocksSnapshot implements SegmentStore.StoreSnapshot {
 
     @Override
     public void close() {
-        gate.close();
+        guard.close();
     }
 
     private void free() {

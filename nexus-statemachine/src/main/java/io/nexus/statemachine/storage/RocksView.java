@@ -23,7 +23,7 @@ import org.rocksdb.Slice;
  */
 final class RocksView {
     /** So many rows of a subscriber are read for who must not wait: many times more than a gateway gives one. */
-    private static final int QUICK_ROWS_MAX = 64;
+    private static final int MAX_CACHED_READ_ROWS = 64;
 
     private final RocksColumns columns;
     private final IndexRule rule;
@@ -44,7 +44,7 @@ final class RocksView {
         this.options = options;
         this.bySubscriber = bySubscriber;
         this.heapIndex = heapIndex;
-        this.rowsMax = options.readTier() == ReadTier.BLOCK_CACHE_TIER ? QUICK_ROWS_MAX : Integer.MAX_VALUE;
+        this.rowsMax = options.readTier() == ReadTier.BLOCK_CACHE_TIER ? MAX_CACHED_READ_ROWS : Integer.MAX_VALUE;
     }
 
     byte @Nullable [] get(int prefix, byte[] key) {
@@ -79,12 +79,12 @@ final class RocksView {
      */
     boolean scan(int prefix, byte[] start, byte[] from, BooleanSupplier valid, RowTaker visitor) {
         byte[] first = DiskKeys.row(prefix, Arrays.compareUnsigned(from, start) < 0 ? start : from);
-        return scan(first, DiskKeys.after(DiskKeys.row(prefix, start)), valid, visitor);
+        return scan(first, DiskKeys.upperBound(DiskKeys.row(prefix, start)), valid, visitor);
     }
 
     /** Visits the rows from one key up to another; to the last one if {@code to} is empty. */
     void scanRange(int prefix, byte[] from, byte[] to, RowVisitor visitor) {
-        byte[] end = to.length == 0 ? DiskKeys.after(DiskKeys.row(prefix, to)) : DiskKeys.row(prefix, to);
+        byte[] end = to.length == 0 ? DiskKeys.upperBound(DiskKeys.row(prefix, to)) : DiskKeys.row(prefix, to);
         scan(DiskKeys.row(prefix, from), end, () -> true, all(visitor));
     }
 
@@ -106,7 +106,7 @@ final class RocksView {
             boolean more = true;
             while (more && rows.isValid()) {
                 byte[] key = rows.key();
-                more = visitor.take(Arrays.copyOfRange(key, DiskKeys.PREFIX, key.length), rows.value());
+                more = visitor.take(Arrays.copyOfRange(key, DiskKeys.PREFIX_BYTES, key.length), rows.value());
                 rows.next();
             }
             check(rows);
@@ -140,7 +140,7 @@ final class RocksView {
         for (byte[] rowKey : rowKeys) {
             int prefix = ByteBuffer.wrap(rowKey).getInt();
             if (wanted.test(prefix)) {
-                byte[] key = Arrays.copyOfRange(rowKey, DiskKeys.PREFIX, rowKey.length);
+                byte[] key = Arrays.copyOfRange(rowKey, DiskKeys.PREFIX_BYTES, rowKey.length);
                 byte[] value = columns.get(columns.rows(), options, rowKey);
                 if (value == null || !holds(key, value, hash)) {
                     return null;
@@ -160,14 +160,14 @@ final class RocksView {
     @Nullable
     List<Holding> holdings(RocksIterator index, long hash, IntPredicate wanted) {
         List<byte[]> rowKeys = new ArrayList<>(2);
-        byte[] start = ByteBuffer.allocate(DiskKeys.HASH).putLong(hash).array();
+        byte[] start = ByteBuffer.allocate(DiskKeys.HASH_BYTES).putLong(hash).array();
         index.seek(start);
         while (index.isValid()) {
             byte[] entry = index.key();
-            if (!Arrays.equals(entry, 0, DiskKeys.HASH, start, 0, DiskKeys.HASH)) {
+            if (!Arrays.equals(entry, 0, DiskKeys.HASH_BYTES, start, 0, DiskKeys.HASH_BYTES)) {
                 break;
             }
-            rowKeys.add(Arrays.copyOfRange(entry, DiskKeys.HASH, entry.length));
+            rowKeys.add(Arrays.copyOfRange(entry, DiskKeys.HASH_BYTES, entry.length));
             index.next();
         }
         check(index);
@@ -175,15 +175,16 @@ final class RocksView {
     }
 
     /** The entries of the index from a hash on, compared without sign, until the taker has had enough. */
-    void scanIndex(long from, Predicate<HeapIndex.Entry> taker) {
+    void scanIndex(long from, Predicate<HeapIndex.Entry> visitor) {
         try (ReadOptions whole = new ReadOptions(options).setTotalOrderSeek(true);
                 RocksIterator index = columns.db().newIterator(columns.subscribers(), whole)) {
-            index.seek(ByteBuffer.allocate(DiskKeys.HASH).putLong(from).array());
+            index.seek(ByteBuffer.allocate(DiskKeys.HASH_BYTES).putLong(from).array());
             boolean more = true;
             while (more && index.isValid()) {
                 byte[] entry = index.key();
                 long hash = ByteBuffer.wrap(entry).getLong();
-                more = taker.test(new HeapIndex.Entry(hash, Arrays.copyOfRange(entry, DiskKeys.HASH, entry.length)));
+                more = visitor.test(
+                        new HeapIndex.Entry(hash, Arrays.copyOfRange(entry, DiskKeys.HASH_BYTES, entry.length)));
                 index.next();
             }
             check(index);
@@ -205,22 +206,22 @@ final class RocksView {
     }
 
     /** The entries of the subscriber index that lead into one generation, of all that there are. */
-    void scanIndex(int prefix, IntConsumer pace, SegmentStore.IndexVisitor visitor) {
+    void scanIndex(int prefix, IntConsumer throttle, SegmentStore.IndexVisitor visitor) {
         scanIndex(0, entry -> {
             byte[] rowKey = entry.rowKey();
-            pace.accept(DiskKeys.HASH + rowKey.length);
+            throttle.accept(DiskKeys.HASH_BYTES + rowKey.length);
             if (ByteBuffer.wrap(rowKey).getInt() == prefix) {
-                mendHeapIndex(entry);
-                visitor.entry(entry.hash(), Arrays.copyOfRange(rowKey, DiskKeys.PREFIX, rowKey.length));
+                repairHeapIndex(entry);
+                visitor.entry(entry.hash(), Arrays.copyOfRange(rowKey, DiskKeys.PREFIX_BYTES, rowKey.length));
             }
             return true;
         });
     }
 
     /** An entry that is still there must be known in the heap too. */
-    private void mendHeapIndex(HeapIndex.Entry entry) {
+    private void repairHeapIndex(HeapIndex.Entry entry) {
         byte[] onDisk = DiskKeys.subscriber(entry.hash(), entry.rowKey());
-        if (columns.heapIndex().lacks(entry) && columns.get(columns.subscribers(), columns.now, onDisk) != null) {
+        if (columns.heapIndex().lacks(entry) && columns.get(columns.subscribers(), columns.latest, onDisk) != null) {
             columns.heapIndex().change(List.of(entry), List.of());
         }
     }

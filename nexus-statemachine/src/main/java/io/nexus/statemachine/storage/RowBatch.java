@@ -9,33 +9,33 @@ import org.rocksdb.WriteBatch;
 
 /**
  * Changes that go to disk together: rows of one generation with their entries in the subscriber index, and positions.
- * Keeps a {@link Tally} of the rows. Single-threaded; the caller holds the gate.
+ * Keeps a {@link RowTotals} of the rows. Single-threaded; the caller holds the gate.
  */
 final class RowBatch implements AutoCloseable {
     private static final byte[] NOTHING = {};
 
     private final RocksColumns columns;
     private final int prefix;
-    private final Tally tally;
+    private final RowTotals tally;
     private final WriteBatch batch = new WriteBatch();
     private final List<HeapIndex.Entry> indexed = new ArrayList<>();
     private final List<HeapIndex.Entry> unindexed = new ArrayList<>();
     private int rareAdded;
-    private int rareGone;
+    private int rareRemoved;
 
     /** @param prefix segment and generation, see {@link DiskKeys#prefix} */
-    RowBatch(RocksColumns columns, int prefix, Tally tally) {
+    RowBatch(RocksColumns columns, int prefix, RowTotals tally) {
         this.columns = columns;
         this.prefix = prefix;
         this.tally = tally;
     }
 
     void change(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
-        OptionalLong old = before == null ? OptionalLong.empty() : tally.remove(key, before);
-        OptionalLong fresh = after == null ? OptionalLong.empty() : tally.add(key, after);
+        OptionalLong oldHash = before == null ? OptionalLong.empty() : tally.remove(key, before);
+        OptionalLong newHash = after == null ? OptionalLong.empty() : tally.add(key, after);
         if (tally.isRare(key)) {
             rareAdded += after == null ? 0 : 1;
-            rareGone += before == null ? 0 : 1;
+            rareRemoved += before == null ? 0 : 1;
         }
         try {
             byte[] rowKey = DiskKeys.row(prefix, key);
@@ -44,12 +44,12 @@ final class RowBatch implements AutoCloseable {
             } else {
                 batch.delete(columns.rows(), rowKey);
             }
-            if (!old.equals(fresh)) {
-                if (old.isPresent()) {
-                    unindex(old.getAsLong(), rowKey);
+            if (!oldHash.equals(newHash)) {
+                if (oldHash.isPresent()) {
+                    unindex(oldHash.getAsLong(), rowKey);
                 }
-                if (fresh.isPresent()) {
-                    index(fresh.getAsLong(), rowKey);
+                if (newHash.isPresent()) {
+                    index(newHash.getAsLong(), rowKey);
                 }
             }
         } catch (RocksDBException e) {
@@ -58,25 +58,25 @@ final class RowBatch implements AutoCloseable {
     }
 
     /** The entry goes, and the one that the row should have is there: whatever was wrong with them. */
-    void mend(SegmentStore.IndexEntry suspect, byte @Nullable [] row, IndexRule rule) {
+    void repairIndexEntry(SegmentStore.IndexEntry suspect, byte @Nullable [] row, IndexRule rule) {
         byte[] key = suspect.key();
-        OptionalLong right = row == null ? OptionalLong.empty() : rule.subscriberHash(key, row);
+        OptionalLong correctHash = row == null ? OptionalLong.empty() : rule.subscriberHash(key, row);
         byte[] rowKey = DiskKeys.row(prefix, key);
-        if (right.isEmpty() || right.getAsLong() != suspect.subscriberHash()) {
+        if (correctHash.isEmpty() || correctHash.getAsLong() != suspect.subscriberHash()) {
             unindex(suspect.subscriberHash(), rowKey);
         }
-        if (right.isPresent()) {
-            index(right.getAsLong(), rowKey);
+        if (correctHash.isPresent()) {
+            index(correctHash.getAsLong(), rowKey);
         }
     }
 
     /** What is elsewhere of a row that {@link #deleteAll} will take away. */
-    void forget(byte[] key, byte[] value, IndexRule rule) {
+    void unindexRow(byte[] key, byte[] value, IndexRule rule) {
         OptionalLong hash = rule.subscriberHash(key, value);
         if (hash.isPresent()) {
             unindex(hash.getAsLong(), DiskKeys.row(prefix, key));
         }
-        rareGone += tally.isRare(key) ? 1 : 0;
+        rareRemoved += tally.isRare(key) ? 1 : 0;
     }
 
     private void unindex(long subscriberHash, byte[] rowKey) {
@@ -120,12 +120,12 @@ final class RowBatch implements AutoCloseable {
 
     /** Writes what was collected and is empty again. */
     void write() {
-        columns.rareRows().appear(rareAdded);
+        columns.rareRows().add(rareAdded);
         columns.write(batch);
-        columns.rareRows().vanish(rareGone);
+        columns.rareRows().remove(rareRemoved);
         columns.heapIndex().change(indexed, unindexed);
         rareAdded = 0;
-        rareGone = 0;
+        rareRemoved = 0;
         batch.clear();
         indexed.clear();
         unindexed.clear();

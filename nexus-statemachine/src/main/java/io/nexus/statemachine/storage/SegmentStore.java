@@ -85,19 +85,19 @@ public interface SegmentStore extends Rows {
          */
         void scanRange(byte[] from, byte[] to, RowVisitor visitor);
 
-        /** Reads every row. {@code pace} hears the bytes of each row and may block, to read slowly. */
-        default Recount recount(IntConsumer pace) {
-            return recount(pace, (key, value) -> {});
+        /** Reads every row. {@code throttle} hears the bytes of each row and may block, to read slowly. */
+        default Recount recount(IntConsumer throttle) {
+            return recount(throttle, (key, value) -> {});
         }
 
         /** The same, and shows each row to somebody else too, in key order. */
-        Recount recount(IntConsumer pace, RowVisitor also);
+        Recount recount(IntConsumer throttle, RowVisitor visitor);
 
         /**
          * The entries of the subscriber index that lead into these rows, in order of hash and then key. Goes through the
-         * entries of all segments; {@code pace} hears the bytes of each.
+         * entries of all segments; {@code throttle} hears the bytes of each.
          */
-        void scanIndex(IntConsumer pace, IndexVisitor visitor);
+        void scanIndex(IntConsumer throttle, IndexVisitor visitor);
 
         /** True if the subscriber index leads from this hash to this row. */
         boolean isIndexed(long subscriberHash, byte[] key);

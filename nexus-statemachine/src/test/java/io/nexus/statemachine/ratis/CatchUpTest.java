@@ -39,7 +39,7 @@ class CatchUpTest {
             CatchUpTest.this.pull(minIndex, into);
         }
     };
-    private final CatchUp catchUp = new CatchUp(1, 1, store, others, node::flush, fatal::add);
+    private final SegmentCatchUp catchUp = new SegmentCatchUp(1, 1, store, others, node::flush, fatal::add);
 
     @AfterEach
     void close() {
@@ -131,23 +131,23 @@ class CatchUpTest {
     void distrustedRows_arePulledAnew_thoughTheStoreIsWhereItHasToBe() {
         catchUp.require(20);
         assertThat(catchUp.await(() -> false)).isTrue();
-        assertThat(catchUp.renewDistrusted(20)).as("nothing is wrong").isFalse();
+        assertThat(catchUp.replaceIfCorrupt(20)).as("nothing is wrong").isFalse();
         source = minIndex -> {
             if (asked.size() == 2) {
                 throw new IOException("nobody there");
             }
             return 20;
         };
-        catchUp.distrust();
+        catchUp.markCorrupt();
         assertThat(catchUp.pending()).as("until the writer lets go").isFalse();
         isThere = false;
-        assertThat(catchUp.renewDistrusted(20)).as("nobody has others").isFalse();
+        assertThat(catchUp.replaceIfCorrupt(20)).as("nobody has others").isFalse();
         isThere = true;
-        assertThat(catchUp.renewDistrusted(20)).isTrue();
+        assertThat(catchUp.replaceIfCorrupt(20)).isTrue();
         assertThat(catchUp.await(() -> false)).isTrue();
         assertThat(asked).as("any index will do, at this seq").containsExactly(20L, 0L, 0L);
         assertThat(catchUp.pending()).isFalse();
-        assertThat(catchUp.renewDistrusted(20)).isFalse();
+        assertThat(catchUp.replaceIfCorrupt(20)).isFalse();
     }
 
     @Test

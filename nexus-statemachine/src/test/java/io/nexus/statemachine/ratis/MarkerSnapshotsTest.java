@@ -95,7 +95,7 @@ class MarkerSnapshotsTest {
         Files.move(group.resolve("sm"), group.resolve("sm.tmp1"));
         put(group.resolve("sm"), "3_50");
         assertThat(markers.newest()).isEqualTo(at(1, 9));
-        assertThat(markers.takeOver()).isEqualTo(at(3, 50));
+        assertThat(markers.awaitInstalledMarker()).isEqualTo(at(3, 50));
         markers.sync();
         assertThat(Objects.requireNonNull(markers.getLatestSnapshot()).getFiles())
                 .as("without the checksum file")

@@ -90,7 +90,7 @@ final class HeapIndexTest {
             assertThat(index.load(part, this::read)).isTrue();
             check(500);
         }
-        assertThat(index.kept()).isEqualTo(HeapIndex.PARTS);
+        assertThat(index.residentParts()).isEqualTo(HeapIndex.PARTS);
         for (int i = 0; i < 20_000; i++) {
             write(500);
         }
@@ -107,7 +107,7 @@ final class HeapIndexTest {
         for (int i = 0; i < 30_000; i++) {
             write(20_000);
         }
-        assertThat(index.kept()).as("seed %s", seed).isBetween(10, HeapIndex.PARTS - 10);
+        assertThat(index.residentParts()).as("seed %s", seed).isBetween(10, HeapIndex.PARTS - 10);
         check(20_000);
     }
 
@@ -119,7 +119,7 @@ final class HeapIndexTest {
                 }))
                 .isInstanceOf(StorageFailure.class);
         assertThat(index.load(1, (from, to, entries) -> false)).as("closed").isFalse();
-        assertThat(index.kept()).isZero();
+        assertThat(index.residentParts()).isZero();
         for (int part = 0; part < HeapIndex.PARTS; part++) {
             assertThat(index.load(part, this::read)).isTrue();
         }

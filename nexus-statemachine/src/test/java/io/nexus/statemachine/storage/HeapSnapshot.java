@@ -53,7 +53,7 @@ final class HeapSnapshot implements SegmentStore.StoreSnapshot {
 
     @Override
     public Recount recount(IntConsumer pace, RowVisitor also) {
-        Tally tally = new Tally(rule, null);
+        RowTotals tally = new RowTotals(rule, null);
         long bytes = 0;
         for (var row : state.rows.entrySet()) {
             tally.add(row.getKey(), row.getValue());

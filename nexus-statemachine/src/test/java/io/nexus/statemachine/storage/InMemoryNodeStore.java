@@ -247,7 +247,7 @@ public final class InMemoryNodeStore implements NodeStore {
         public Position commit(Position after, List<RowUpdate> updates) {
             synchronized (lock) {
                 PositionValidator.checkCommit(number, state.position, after, updates);
-                return write(new Tally(rule, state.position), updates, tally -> tally.label(after));
+                return write(new RowTotals(rule, state.position), updates, tally -> tally.applyTo(after));
             }
         }
 
@@ -256,7 +256,7 @@ public final class InMemoryNodeStore implements NodeStore {
             synchronized (lock) {
                 List<RowUpdate> updates = PositionValidator.updates(step.changes(), this::valuesOf);
                 PositionValidator.checkCommit(number, state.position, step.after(), updates);
-                return write(new Tally(rule, state.position), updates, tally -> tally.verify(step.after()));
+                return write(new RowTotals(rule, state.position), updates, tally -> tally.verify(step.after()));
             }
         }
 
@@ -265,7 +265,7 @@ public final class InMemoryNodeStore implements NodeStore {
             synchronized (lock) {
                 Position here = PositionValidator.checkCorrection(number, state.position, found, position);
                 List<RowUpdate> updates = PositionValidator.updates(changes, this::valuesOf);
-                write(Tally.of(rule, found), updates, tally -> tally.verify(here));
+                write(RowTotals.of(rule, found), updates, tally -> tally.verify(here));
             }
         }
 
@@ -277,7 +277,7 @@ public final class InMemoryNodeStore implements NodeStore {
             return values;
         }
 
-        private Position write(Tally tally, List<RowUpdate> updates, Function<Tally, Position> label) {
+        private Position write(RowTotals tally, List<RowUpdate> updates, Function<RowTotals, Position> label) {
             checkWritable();
             writes++;
             for (RowUpdate update : updates) {
@@ -343,7 +343,7 @@ public final class InMemoryNodeStore implements NodeStore {
         private final Segment segment;
         private final int epoch;
         private final HeapRows fresh = HeapRows.empty();
-        private final Tally tally = new Tally(rule, null);
+        private final RowTotals tally = new RowTotals(rule, null);
         private boolean over;
 
         HeapInstall(Segment segment, int epoch) {

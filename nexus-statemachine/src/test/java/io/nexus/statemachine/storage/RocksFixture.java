@@ -45,7 +45,7 @@ final class RocksFixture {
         long count = 0;
         try (RocksIterator rows = columns.db().newIterator(columns.rows())) {
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-                count += rows.key()[DiskKeys.PREFIX] == 3 ? 1 : 0;
+                count += rows.key()[DiskKeys.PREFIX_BYTES] == 3 ? 1 : 0;
             }
             RocksView.check(rows);
         }

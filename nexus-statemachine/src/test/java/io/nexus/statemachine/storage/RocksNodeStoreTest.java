@@ -95,7 +95,7 @@ class RocksNodeStoreTest extends NodeStoreContract {
                 store.segment(1).holdings(hash(i), (key, value) -> keys.add(key));
                 assertThat(keys).containsExactly(Sample.allocationKey(i));
             }
-            await().until(() -> heapIndex.kept() == HeapIndex.PARTS);
+            await().until(() -> heapIndex.residentParts() == HeapIndex.PARTS);
         }
     }
 
@@ -114,7 +114,7 @@ class RocksNodeStoreTest extends NodeStoreContract {
         HeapIndex heapIndex = ((RocksNodeStore) store).columns().heapIndex();
         SegmentStore segment = store.segment(1);
         int moved = 0;
-        while (moved < subscribers / 2 || heapIndex.kept() < HeapIndex.PARTS) {
+        while (moved < subscribers / 2 || heapIndex.residentParts() < HeapIndex.PARTS) {
             int last = Math.min(moved + 100, subscribers);
             List<RowUpdate> moves = new ArrayList<>();
             for (int i = moved; i < last; i++) {

@@ -41,7 +41,7 @@ public final class StoreDamage {
         try (SegmentStore.StoreSnapshot snapshot = store.segment(segment).snapshot();
                 WriteBatch batch = new WriteBatch()) {
             Recount found = snapshot.recount(bytes -> {});
-            Position now = Tally.of(store.rule(), found).label(found.position());
+            Position now = RowTotals.of(store.rule(), found).applyTo(found.position());
             batch.put(
                     columns.positions(),
                     DiskKeys.position(segment),

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The next batch of a replica while it is made: reads see what it changes. One thread. */
-final class Draft {
+final class PendingBatch {
     private final RecordStore store;
     private final HybridClock clock;
     private final Map<String, Change> changes = new TreeMap<>();
@@ -21,7 +21,7 @@ final class Draft {
     private Digest digest;
     private long live;
 
-    Draft(RecordStore store, HybridClock clock) {
+    PendingBatch(RecordStore store, HybridClock clock) {
         this.store = store;
         this.clock = clock;
         this.before = store.state();
@@ -37,8 +37,8 @@ final class Draft {
     }
 
     RecordState state() {
-        VersionVector open = vector.covers(ahead) ? VersionVector.EMPTY : ahead;
-        return new RecordState(vector, collected, open, digest, live, clock.last());
+        VersionVector uncovered = vector.covers(ahead) ? VersionVector.EMPTY : ahead;
+        return new RecordState(vector, collected, uncovered, digest, live, clock.last());
     }
 
     @Nullable
@@ -47,23 +47,23 @@ final class Draft {
         return change == null ? store.get(key) : change.after();
     }
 
-    /** @param here what {@link #get} answers */
-    void replace(@Nullable Revision here, @Nullable Revision next) {
-        mend(here, next);
-        digest = digest.minus(digest(here)).plus(digest(next));
-        live += count(next) - count(here);
+    /** @param current what {@link #get} answers */
+    void replace(@Nullable Revision current, @Nullable Revision next) {
+        overwrite(current, next);
+        digest = digest.minus(digest(current)).plus(digest(next));
+        live += count(next) - count(current);
     }
 
     /** The same where the digest is of what comes, not of what was there. */
-    void mend(@Nullable Revision here, @Nullable Revision next) {
-        Change now = new Change(here, next);
+    void overwrite(@Nullable Revision current, @Nullable Revision next) {
+        Change now = new Change(current, next);
         Change known = changes.get(now.key());
         changes.put(now.key(), known == null ? now : new Change(known.before(), next));
     }
 
-    void recounted(Digest more, long moreLive) {
-        digest = digest.plus(more);
-        live += moreLive;
+    void recounted(Digest digestDelta, long liveDelta) {
+        digest = digest.plus(digestDelta);
+        live += liveDelta;
     }
 
     void advance(VersionVector seen) {
@@ -74,12 +74,12 @@ final class Draft {
         collected = collected.join(dropped);
     }
 
-    void ahead(VersionVector under) {
-        ahead = ahead.join(under);
+    void ahead(VersionVector incoming) {
+        ahead = ahead.join(incoming);
     }
 
     /** There is nothing in the replica any more that the vector does not cover. */
-    void settled() {
+    void clearAhead() {
         ahead = VersionVector.EMPTY;
     }
 

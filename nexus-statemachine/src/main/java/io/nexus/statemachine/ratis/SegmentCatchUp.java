@@ -17,11 +17,11 @@ import org.slf4j.event.Level;
  * another node; tries for ever, until closed. The pull has a thread of its own, so that the group's updater can be
  * released when the group closes: Ratis waits for its updater, and tells nobody that it does. Thread-safe.
  */
-final class CatchUp implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
+final class SegmentCatchUp implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentCatchUp.class);
     private static final long FIRST_DELAY_MILLIS = 200;
     private static final long MAX_DELAY_MILLIS = 5_000;
-    private static final long CLOSE_MILLIS = 10_000;
+    private static final long CLOSE_TIMEOUT_MILLIS = 10_000;
     private static final long POLL_MILLIS = 100;
 
     private final int segment;
@@ -29,13 +29,13 @@ final class CatchUp implements AutoCloseable {
     private final SegmentStore store;
     private final SegmentSource source;
     private final Runnable flush;
-    private final Consumer<Throwable> fatal;
+    private final Consumer<Throwable> onFatal;
     private final Object lock = new Object();
 
     // guarded by lock, but for the volatile ones, which are only written under it
-    private long target = -1;
-    private boolean renewing;
-    private volatile boolean distrusted;
+    private long targetIndex = -1;
+    private boolean replacingCorruptRows;
+    private volatile boolean corrupt;
     private @Nullable Thread worker;
     private @Nullable Throwable failure;
     private volatile boolean pending;
@@ -44,21 +44,21 @@ final class CatchUp implements AutoCloseable {
     /**
      * @param incarnation in which log indexes count: a position of an older one covers none
      * @param flush makes the store durable
-     * @param fatal hears that the store failed
+     * @param onFatal hears that the store failed
      */
-    CatchUp(
+    SegmentCatchUp(
             int segment,
             int incarnation,
             SegmentStore store,
             SegmentSource source,
             Runnable flush,
-            Consumer<Throwable> fatal) {
+            Consumer<Throwable> onFatal) {
         this.segment = segment;
         this.incarnation = incarnation;
         this.store = store;
         this.source = source;
         this.flush = flush;
-        this.fatal = fatal;
+        this.onFatal = onFatal;
     }
 
     /**
@@ -76,7 +76,7 @@ final class CatchUp implements AutoCloseable {
     }
 
     private void start(long minLogIndex) {
-        target = Math.max(target, minLogIndex);
+        targetIndex = Math.max(targetIndex, minLogIndex);
         pending = true;
         if (worker == null && !closed) {
             worker = new Thread(this::run, "segment-" + segment + "-pull");
@@ -85,9 +85,9 @@ final class CatchUp implements AutoCloseable {
         }
     }
 
-    /** The rows in the store are wrong: to be pulled anew with the next pull or {@link #renewDistrusted}. Any thread. */
-    void distrust() {
-        distrusted = true;
+    /** The rows in the store are wrong: to be pulled anew with the next pull or {@link #replaceIfCorrupt}. Any thread. */
+    void markCorrupt() {
+        corrupt = true;
     }
 
     /**
@@ -96,13 +96,13 @@ final class CatchUp implements AutoCloseable {
      *
      * @param index where the store is: a source must be as far
      */
-    boolean renewDistrusted(long index) {
-        if (!distrusted || !source.isThere(segment, store)) {
+    boolean replaceIfCorrupt(long index) {
+        if (!corrupt || !source.isThere(segment, store)) {
             return false;
         }
         synchronized (lock) {
-            distrusted = false;
-            renewing = true;
+            corrupt = false;
+            replacingCorruptRows = true;
             start(index);
         }
         return true;
@@ -156,7 +156,7 @@ final class CatchUp implements AutoCloseable {
         }
         running.interrupt();
         try {
-            running.join(CLOSE_MILLIS);
+            running.join(CLOSE_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -187,7 +187,7 @@ final class CatchUp implements AutoCloseable {
             synchronized (lock) {
                 failure = t;
             }
-            fatal.accept(t);
+            onFatal.accept(t);
         } finally {
             synchronized (lock) {
                 if (worker == Thread.currentThread()) {
@@ -202,8 +202,8 @@ final class CatchUp implements AutoCloseable {
     private boolean finish() {
         long wanted;
         synchronized (lock) {
-            wanted = target;
-            if (renewing) {
+            wanted = targetIndex;
+            if (replacingCorruptRows) {
                 return false;
             }
         }
@@ -211,7 +211,7 @@ final class CatchUp implements AutoCloseable {
             return false;
         }
         synchronized (lock) {
-            pending = target > wanted || renewing;
+            pending = targetIndex > wanted || replacingCorruptRows;
             if (!pending) {
                 worker = null; // in the same breath: whoever asks from now on needs another one
                 lock.notifyAll();
@@ -223,21 +223,26 @@ final class CatchUp implements AutoCloseable {
     /** Asks the source once; false if it has to be tried again later. */
     private boolean attempt(int failures) {
         long wanted;
-        boolean anew;
+        boolean forceFullTransfer;
         synchronized (lock) {
-            wanted = target;
-            renewing |= distrusted;
-            distrusted = false;
-            anew = renewing;
+            wanted = targetIndex;
+            replacingCorruptRows |= corrupt;
+            corrupt = false;
+            forceFullTransfer = replacingCorruptRows;
         }
         try {
             // Of rows to be pulled anew the seq counts, which the install compares: the log may have gone on without.
-            source.pull(segment, incarnation, anew && covers(wanted, store.position()) ? 0 : wanted, anew, store);
+            source.pull(
+                    segment,
+                    incarnation,
+                    forceFullTransfer && covers(wanted, store.position()) ? 0 : wanted,
+                    forceFullTransfer,
+                    store);
             if (!covers(wanted, store.position())) {
                 throw new IOException("the source was behind: pulled " + store.position());
             }
             synchronized (lock) {
-                renewing = false;
+                replacingCorruptRows = false;
             }
             return true;
         } catch (StorageFailure e) {

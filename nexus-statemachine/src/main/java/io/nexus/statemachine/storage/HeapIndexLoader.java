@@ -9,31 +9,31 @@ import org.slf4j.LoggerFactory;
  * Fills the {@link HeapIndex} from the disk: when the store is opened, and when rows were swept that took their room. What
  * cannot be read stays where it is, and is searched for there. Thread-safe.
  */
-final class HeapIndexReading {
-    private static final Logger LOG = LoggerFactory.getLogger(HeapIndexReading.class);
+final class HeapIndexLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(HeapIndexLoader.class);
     /** Tens of milliseconds. */
-    private static final int AT_ONCE = 50_000;
+    private static final int INLINE_LOAD_ENTRIES = 50_000;
 
     private final HeapIndex index;
     private final HeapIndex.Disk disk;
     private final AtomicBoolean busy = new AtomicBoolean();
     /* Of whoever made it busy. */
-    private int next;
+    private int nextPart;
     private long entries;
 
-    HeapIndexReading(HeapIndex index, HeapIndex.Disk disk) {
+    HeapIndexLoader(HeapIndex index, HeapIndex.Disk disk) {
         this.index = index;
         this.disk = disk;
     }
 
     /** Loads what is not kept, as far as there is room: a little at once, the rest on a thread of its own. */
-    void begin() {
-        if (index.kept() == HeapIndex.PARTS || !busy.compareAndSet(false, true)) {
+    void start() {
+        if (index.residentParts() == HeapIndex.PARTS || !busy.compareAndSet(false, true)) {
             return;
         }
-        next = 0;
+        nextPart = 0;
         entries = 0;
-        if (read(AT_ONCE)) {
+        if (read(INLINE_LOAD_ENTRIES)) {
             Thread thread = new Thread(() -> read(Long.MAX_VALUE), "heap-index");
             thread.setDaemon(true);
             thread.start();
@@ -42,31 +42,31 @@ final class HeapIndexReading {
 
     /** True if there is more to read; else it is not busy any more. */
     private boolean read(long entriesMax) {
-        boolean goesOn = true;
+        boolean keepLoading = true;
         try {
-            while (goesOn && next < HeapIndex.PARTS && entries < entriesMax) {
-                goesOn = index.isKept(next) || index.load(next, this::counted);
-                next++;
+            while (keepLoading && nextPart < HeapIndex.PARTS && entries < entriesMax) {
+                keepLoading = index.isResident(nextPart) || index.load(nextPart, this::readAndCount);
+                nextPart++;
             }
         } catch (StorageFailure e) {
             LOG.atWarn().setCause(e).log("cannot read the subscriber index, subscribers are searched for on disk");
-            goesOn = false;
+            keepLoading = false;
         }
-        if (goesOn && next < HeapIndex.PARTS) {
+        if (keepLoading && nextPart < HeapIndex.PARTS) {
             return true;
         }
         LOG.atInfo()
                 .addKeyValue("entries", entries)
-                .addKeyValue("parts", index.kept() + "/" + HeapIndex.PARTS)
+                .addKeyValue("parts", index.residentParts() + "/" + HeapIndex.PARTS)
                 .log("subscriber index is in memory");
         busy.set(false);
         return false;
     }
 
-    private boolean counted(long from, long to, Consumer<HeapIndex.Entry> taker) {
+    private boolean readAndCount(long from, long to, Consumer<HeapIndex.Entry> consumer) {
         return disk.read(from, to, entry -> {
             entries++;
-            taker.accept(entry);
+            consumer.accept(entry);
         });
     }
 }

@@ -6,26 +6,26 @@ import java.util.concurrent.atomic.AtomicLong;
  * Whether a store has rows of {@link IndexRule#rareKind}, in any generation. Never less than there are: told of them before
  * they are written, and after they are gone. Thread-safe.
  */
-final class RareRows {
-    private final AtomicLong ever = new AtomicLong();
-    private final AtomicLong now = new AtomicLong();
+final class RareRowCounter {
+    private final AtomicLong totalAdded = new AtomicLong();
+    private final AtomicLong present = new AtomicLong();
 
-    void appear(int rows) {
+    void add(int rows) {
         if (rows > 0) {
-            ever.addAndGet(rows);
-            now.addAndGet(rows);
+            totalAdded.addAndGet(rows);
+            present.addAndGet(rows);
         }
     }
 
-    void vanish(int rows) {
+    void remove(int rows) {
         if (rows > 0) {
-            now.addAndGet(-rows);
+            present.addAndGet(-rows);
         }
     }
 
     /** See {@link NodeRows#rareMark}. Reads in the order in which they are counted, so that none comes and goes unseen. */
     long mark() {
-        long seen = ever.get();
-        return now.get() > 0 ? -1 : seen;
+        long seen = totalAdded.get();
+        return present.get() > 0 ? -1 : seen;
     }
 }

@@ -6,20 +6,20 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Digest and live count of a set of rows while it changes. Single-threaded. */
-final class Tally {
+final class RowTotals {
     private final IndexRule rule;
     private Digest digest;
     private long live;
 
-    Tally(IndexRule rule, @Nullable Position from) {
+    RowTotals(IndexRule rule, @Nullable Position from) {
         this.rule = rule;
         this.digest = from == null ? Digest.ZERO : from.digest();
         this.live = from == null ? 0 : from.live();
     }
 
     /** Starts from rows as they were read. */
-    static Tally of(IndexRule rule, Recount found) {
-        Tally tally = new Tally(rule, null);
+    static RowTotals of(IndexRule rule, Recount found) {
+        RowTotals tally = new RowTotals(rule, null);
         tally.digest = found.digest();
         tally.live = found.live();
         return tally;
@@ -47,7 +47,7 @@ final class Tally {
         return rule.subscriberHash(key, value);
     }
 
-    Position label(Position position) {
+    Position applyTo(Position position) {
         return new Position(
                 position.stream(),
                 position.incarnation(),
@@ -60,11 +60,11 @@ final class Tally {
                 live);
     }
 
-    /** Like {@link #label}, for rows that came from elsewhere. */
-    Position verify(Position announced) {
-        Position computed = label(announced);
-        if (!computed.equals(announced)) {
-            throw new DigestMismatch(announced, computed);
+    /** Like {@link #applyTo}, for rows that came from elsewhere. */
+    Position verify(Position expected) {
+        Position computed = applyTo(expected);
+        if (!computed.equals(expected)) {
+            throw new DigestMismatch(expected, computed);
         }
         return computed;
     }

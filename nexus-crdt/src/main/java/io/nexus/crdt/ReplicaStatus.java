@@ -5,10 +5,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What a receiver knows of the copy that it keeps, and which positions may follow its own. Not thread-safe. */
-final class OwnCopy {
-    private static final int REPAIRS_MAX = 3;
+final class ReplicaStatus {
+    private static final int MAX_FAILED_REPAIRS = 3;
 
-    private final Function<Step, @Nullable Branches> tables;
+    private final Function<Step, @Nullable Branches> forkTableOf;
     private final Set<ReceiverRule> rules;
     private int repairsFailed;
 
@@ -20,9 +20,9 @@ final class OwnCopy {
     /** Beyond the point where the stream left its branch. */
     boolean superseded;
 
-    OwnCopy(Position position, Function<Step, @Nullable Branches> tables, Set<ReceiverRule> rules) {
+    ReplicaStatus(Position position, Function<Step, @Nullable Branches> forkTableOf, Set<ReceiverRule> rules) {
         this.position = position;
-        this.tables = tables;
+        this.forkTableOf = forkTableOf;
         this.rules = rules;
     }
 
@@ -31,13 +31,13 @@ final class OwnCopy {
     }
 
     /** Its rows cannot be gone on from. */
-    boolean wrong() {
+    boolean needsRepair() {
         return suspect || superseded;
     }
 
     /** It was made the rows of this position. */
-    void replaced(Position by) {
-        position = by;
+    void replaced(Position newPosition) {
+        position = newPosition;
         suspect = false;
         superseded = false;
         repairsFailed = 0;
@@ -48,17 +48,17 @@ final class OwnCopy {
     }
 
     /** Repairs broke off so often that the whole segment is the better way. */
-    boolean repairedInVain() {
-        return repairsFailed >= REPAIRS_MAX;
+    boolean repairAttemptsExhausted() {
+        return repairsFailed >= MAX_FAILED_REPAIRS;
     }
 
     /** The first step of a newer incarnation, for a copy that is at its fork point. */
-    boolean begins(Step step) {
+    boolean startsNewIncarnation(Step step) {
         Position after = step.after();
         if (after.incarnation() <= position.incarnation() || after.seq() != position.seq() + 1) {
             return false;
         }
-        Branches table = tables.apply(step);
+        Branches table = forkTableOf.apply(step);
         boolean leads = table != null && table.leads(cursor(), Cursor.at(after));
         return leads || !rules.contains(ReceiverRule.FORK_POINT);
     }
@@ -66,12 +66,13 @@ final class OwnCopy {
     /**
      * The rows of this position may take the place of the copy's.
      *
-     * @param member they are a member's
+     * @param fromVoter they are a member's
      */
-    boolean mayBecome(Position of, boolean member) {
-        if (of.sameBranch(position)) {
-            return !rules.contains(ReceiverRule.NEVER_BEHIND) || of.seq() >= position.seq();
+    boolean mayBeReplacedBy(Position candidate, boolean fromVoter) {
+        if (candidate.sameBranch(position)) {
+            return !rules.contains(ReceiverRule.NEVER_BEHIND) || candidate.seq() >= position.seq();
         }
-        return of.incarnation() > position.incarnation() || (of.incarnation() == position.incarnation() && member);
+        return candidate.incarnation() > position.incarnation()
+                || (candidate.incarnation() == position.incarnation() && fromVoter);
     }
 }
