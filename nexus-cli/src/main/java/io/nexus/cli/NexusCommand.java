@@ -14,13 +14,17 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The {@code nexus} command. */
+/**
+ * The entry point of the {@code nexus} command. It runs a subcommand and turns failures into messages and exit codes.
+ */
 @Command(
         name = "nexus",
-        description = "Clustered IP address allocation: never one address twice, never an answer forgotten.",
+        description = "Run and manage Nexus, a clustered IP address allocator.",
         versionProvider = Version.class,
         mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND")
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus serve", "  nexus help pool create"})
 public final class NexusCommand {
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
@@ -34,7 +38,7 @@ public final class NexusCommand {
         return new PrintWriter(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
     }
 
-    /** The whole command, for tests too: give it writers with setOut and setErr. */
+    /** Builds the command tree. Tests capture its output with {@code setOut} and {@code setErr}. */
     public static CommandLine commandLine() {
         CommandLine commandLine = new CommandLine(new NexusCommand());
         Subcommands.addTo(commandLine);
@@ -43,7 +47,7 @@ public final class NexusCommand {
             CommandLine command = failure.getCommandLine();
             command.getErr().println(Colors.detect().red("error: ") + failure.getMessage());
             CommandLine.UnmatchedArgumentException.printSuggestions(failure, command.getErr());
-            command.getErr().println("try: " + command.getCommandSpec().qualifiedName() + " --help");
+            command.getErr().println("Run `" + command.getCommandSpec().qualifiedName() + " --help` for usage.");
             command.getErr().flush();
             return ExitCode.USAGE.code();
         });
@@ -94,14 +98,16 @@ public final class NexusCommand {
         return switch (code) {
             case UNAVAILABLE ->
                 refused.reason().isEmpty()
-                        ? "is a node running there? start one: nexus serve; or name others: --server HOST:PORT,HOST:PORT"
-                        : "see: nexus status";
+                        ? "Check that a node is running at that address. Start one with `nexus serve`, or name other"
+                                + " nodes with --server HOST:PORT,HOST:PORT."
+                        : "Run `nexus status` for details.";
             case UNKNOWN ->
                 refused.requestId().isEmpty() || refused.reason().equals(Failure.RETRY_EXPIRED)
-                        ? "it may have happened; check the current state before you run the command again"
-                        : "it may have happened; to retry without a second effect, add --request-id "
+                        ? "The request may have been applied. Check the current state before you run the command again."
+                        : "The request may have been applied. To retry without a second effect, add --request-id "
                                 + refused.requestId();
-            case NOT_FOUND -> refused.reason().equals("NO_SUCH_POOL") ? "see: nexus pool list" : "";
+            case NOT_FOUND ->
+                refused.reason().equals("NO_SUCH_POOL") ? "Run `nexus pool list` to see the existing pools." : "";
             default -> "";
         };
     }

@@ -1,4 +1,4 @@
-/** The {@code nexus} command: its entry, exit codes and error texts. One thread. */
+/** The entry point of the {@code nexus} command, its command tree and its help. A command runs on one thread. */
 @NullMarked
 package io.nexus.cli;
 

@@ -9,15 +9,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How old the copies may be that a backup is made of: a node that is cut off has some that lack what others decided, and
- * nobody would notice before the day of the restore.
+ * The maximum staleness of the replicas that a backup reads. Without it, a partitioned node would produce a backup that
+ * lacks committed writes, and the gap would stay unnoticed until a restore.
  *
- * @param max null: whatever the node has
+ * @param max the limit, or null to accept any staleness
  */
 public record AgeLimit(@Nullable Duration max) {
     public static final AgeLimit NONE = new AgeLimit(null);
 
-    /** How old the node's copies are at most, by segment, in milliseconds; -1: not known, as of an older node. */
+    /** Returns the staleness of each segment in milliseconds, or -1 where it is unknown or an older node omits it. */
     static Map<Integer, Long> ages(DescribeBackupResponse cluster) {
         Map<Integer, Long> ages = new TreeMap<>();
         for (int i = 0; i < cluster.getPositionsCount(); i++) {
@@ -27,12 +27,16 @@ public record AgeLimit(@Nullable Duration max) {
         return ages;
     }
 
-    /** What such a node said with the rows themselves: an older one says nothing, which would read as 0. */
+    /** Returns the staleness that came with the rows, or -1 for an older node, whose missing value would read as 0. */
     static long age(DescribeBackupResponse cluster, long said) {
         return cluster.getAgesMsCount() < cluster.getPositionsCount() ? -1 : said;
     }
 
-    /** @throws BackupFailure if one of them may be older than allowed */
+    /**
+     * Checks the staleness of the given segments.
+     *
+     * @throws BackupFailure if a segment may exceed the limit
+     */
     void require(Map<Integer, Long> ages) {
         if (max == null) {
             return;
@@ -42,9 +46,10 @@ public record AgeLimit(@Nullable Duration max) {
                 .map(age -> age.getKey() + (age.getValue() < 0 ? " (unknown)" : " (" + age.getValue() / 1_000 + " s)"))
                 .collect(Collectors.joining(", "));
         if (!old.isEmpty()) {
-            throw BackupFailure.stale("the node's copies of these segments may be older than " + max.toSeconds()
-                    + " s: " + old + ". It is cut off, or they have no owner. Ask another node, or allow it with"
-                    + " --max-age or --any-age");
+            throw BackupFailure.stale("The node's replicas of these segments may be older than " + max.toSeconds()
+                    + " s: " + old
+                    + ". The node is partitioned, or the segments have no leader. Use another node, or accept"
+                    + " this with --max-age or --any-age.");
         }
     }
 }

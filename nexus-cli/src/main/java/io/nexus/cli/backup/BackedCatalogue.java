@@ -18,13 +18,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** What a backup has of the meta group's catalogue: pools and groups by number, ISP configurations. One thread. */
+/** The catalogue in a backup: pools and pool groups by instance number, and ISPs. Not thread-safe. */
 final class BackedCatalogue {
     private final Map<Integer, PoolEntry> pools = new TreeMap<>();
     private final Map<Integer, GroupEntry> groups = new TreeMap<>();
     private final List<IspEntry> isps = new ArrayList<>();
 
-    /** Reads all of it; blocks. */
+    /** Reads all rows of the meta group. Blocks. */
     static BackedCatalogue of(BackupChain.Rows rows) throws IOException {
         BackedCatalogue catalogue = new BackedCatalogue();
         for (RowChange row = rows.next(); row != null; row = rows.next()) {
@@ -53,14 +53,14 @@ final class BackedCatalogue {
         return groups;
     }
 
-    /** In the order of their numbers, so that they keep them. */
+    /** Returns the pool groups in instance order, so that a restore assigns the same numbers. */
     List<ByteString> groupEntries() {
         return groups.values().stream()
                 .map(group -> ByteString.copyFrom(GroupEntryCodec.encode(group)))
                 .toList();
     }
 
-    /** In the order of their revisions, so that they keep them. */
+    /** Returns the ISPs in revision order, so that a restore assigns the same revisions. */
     List<ByteString> ispEntries() {
         return isps.stream()
                 .sorted(Comparator.comparingInt(IspEntry::revision))

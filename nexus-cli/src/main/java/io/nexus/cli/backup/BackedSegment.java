@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a backup has of one segment, pool by pool. Releases of gateways that the backup found not carried out are carried
- * out here: what they ended is told as it was decided. One thread; blocks on disk.
+ * Reads one segment of a backup, pool by pool. A BNG release is applied lazily, so a backup may hold allocations that
+ * one has already ended. This class reports those as released at the committed time. Not thread-safe; blocks on disk.
  */
 final class BackedSegment {
     private final BackupChain backup;
@@ -32,7 +32,7 @@ final class BackedSegment {
     private final Map<Integer, Share> shares = new TreeMap<>();
     private boolean hasSeats;
 
-    /** What there is of one pool instance. */
+    /** A summary of one pool instance in the segment. */
     static final class Share {
         private final PoolEntry entry;
         private final long historyFromMillis;
@@ -47,12 +47,12 @@ final class BackedSegment {
             this.historyFromMillis = row.historyFromMillis();
         }
 
-        /** Of a pool that its segment never heard of. */
+        /** Returns the summary of a pool that is in the catalogue but not yet in its segment. */
         static Share empty(PoolEntry entry) {
             return new Share(new PoolRow(entry, false));
         }
 
-        /** As its segment knew it last. */
+        /** Returns the latest pool definition that the segment had applied. */
         PoolEntry entry() {
             return entry;
         }
@@ -61,12 +61,12 @@ final class BackedSegment {
             return counters;
         }
 
-        /** What ended before may be missing though the pool kept it; 0: nothing is. */
+        /** Returns the time before which history may be missing despite the retention time, or 0 if none is. */
         long historyFromMillis() {
             return historyFromMillis;
         }
 
-        /** About how many rows {@link #holdings} will tell. */
+        /** Returns the approximate number of allocation, hold and reservation rows. */
         long holdings() {
             return holdings;
         }
@@ -76,10 +76,14 @@ final class BackedSegment {
         }
     }
 
-    /** Hears rows. */
+    /** Receives the rows of a segment. */
     @FunctionalInterface
     interface RowTaker {
-        /** @param of instance of a pool, or number of a group */
+        /**
+         * Receives one row.
+         *
+         * @param of the instance number of the row's pool or pool group
+         */
         void take(int of, RowChange row) throws IOException;
     }
 
@@ -88,7 +92,7 @@ final class BackedSegment {
         this.segment = segment;
     }
 
-    /** Goes through all rows once. */
+    /** Scans the segment once to summarize its pools. */
     static BackedSegment of(BackupChain backup, int segment) throws IOException {
         BackedSegment found = new BackedSegment(backup, segment);
         found.each(found::look);
@@ -119,24 +123,24 @@ final class BackedSegment {
                 share(key).reserved.add(RowKeys.unit(key));
             }
             case RowKeys.SEAT -> hasSeats = true;
-            default -> {} // of this cluster's log alone
+            default -> {} // Other rows belong to the source cluster's log and are not restored.
         }
     }
 
     private Share share(byte[] key) {
         Share share = shares.get(RowKeys.instance(key));
         if (share == null) {
-            throw new BackupFailure("segment " + segment + " has rows of a pool that it does not know");
+            throw new BackupFailure("Segment " + segment + " of the backup has rows of an unknown pool.");
         }
         return share;
     }
 
-    /** By instance. */
+    /** Returns the pool summaries by instance number. */
     Map<Integer, Share> shares() {
         return shares;
     }
 
-    /** Who has what, or had it last, and what is reserved: the same rows in the same order each time. */
+    /** Visits the allocations, holds and reservations. Every call yields the same rows in the same order. */
     void holdings(RowTaker taker) throws IOException {
         each((kind, key, value) -> {
             if (kind == RowKeys.ALLOCATION) {
@@ -158,7 +162,7 @@ final class BackedSegment {
         });
     }
 
-    /** Who had what, and for whom it was reserved: the same rows in the same order each time. */
+    /** Visits the history of allocations and reservations. Every call yields the same rows in the same order. */
     void history(RowTaker taker) throws IOException {
         if (shares.values().stream().allMatch(share -> share.history == 0 && share.cutoffs == CutoffsRow.NONE)) {
             return;
@@ -179,14 +183,14 @@ final class BackedSegment {
         });
     }
 
-    /** What ended the allocation though its row does not say so; null: nothing did, or it is none. */
+    /** Returns the BNG release that ended this allocation without updating its row, or null if there is none. */
     private static @Nullable Cutoff end(Share share, byte[] value) {
         return share.cutoffs.isHeld(value) || !UnitRow.isAllocation(value)
                 ? null
                 : share.cutoffs.of(AllocationRow.decode(value));
     }
 
-    /** Claims of seats in groups whose home the segment was. */
+    /** Visits the bindings of the pool groups whose home is this segment. */
     void claims(RowTaker taker) throws IOException {
         if (hasSeats) {
             each((kind, key, value) -> {

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A backup with those that it builds on: together the whole of every segment. */
+/** A backup together with its base backups, which combine to the full contents of every segment. */
 public final class BackupChain {
     private final Path directory;
     private final Manifest manifest;
-    /** This backup first. */
+    /** The backups from newest to oldest. */
     private final List<Link> links;
 
     @FunctionalInterface
@@ -37,9 +37,9 @@ public final class BackupChain {
     }
 
     /**
-     * Reads the manifests.
+     * Reads the manifests of a backup and its bases.
      *
-     * @throws BackupFailure if one is missing or is another one than it was
+     * @throws BackupFailure if a manifest is missing or has been replaced
      */
     public static BackupChain open(Path directory) throws IOException {
         List<Link> links = new ArrayList<>();
@@ -47,12 +47,14 @@ public final class BackupChain {
         String expected = null;
         while (true) {
             if (!Files.isRegularFile(at.resolve(Manifest.NAME))) {
-                throw new BackupFailure(at + " is no backup: it has no " + Manifest.NAME
-                        + (links.isEmpty() ? "" : ", and " + links.get(links.size() - 1).directory + " builds on it"));
+                throw new BackupFailure(at + " is not a backup, because it has no " + Manifest.NAME + "."
+                        + (links.isEmpty()
+                                ? ""
+                                : " The backup " + links.get(links.size() - 1).directory + " builds on it."));
             }
             if (expected != null && !expected.equals(RowFile.sha256(at.resolve(Manifest.NAME)))) {
                 throw new BackupFailure(at + " is not the backup that " + links.get(links.size() - 1).directory
-                        + " builds on: its manifest is another one");
+                        + " builds on: its manifest has a different checksum.");
             }
             Manifest manifest = Manifest.read(at);
             links.add(new Link(at, manifest));
@@ -73,12 +75,12 @@ public final class BackupChain {
         return manifest;
     }
 
-    /** The rows of a segment, in the order of their keys. */
+    /** Returns the rows of a segment in key order. */
     Rows rows(int segment) throws IOException {
         return rows(manifest -> manifest.part(segment));
     }
 
-    /** Keys and revisions of the records, in the order of their keys; none if the backup has no records. */
+    /** Returns the keys and revisions of the records in key order, or nothing if the backup has no records. */
     Rows records() throws IOException {
         return rows(Manifest::records);
     }
@@ -106,9 +108,9 @@ public final class BackupChain {
     }
 
     /**
-     * Reads everything: checksums of the files, and of each segment whether its rows are those of its position.
+     * Checks the checksum of every file, and the rows of each segment and the records against their digest.
      *
-     * @throws BackupFailure if they are not
+     * @throws BackupFailure if the backup is corrupt
      */
     public void verify() throws IOException {
         for (Link link : links) {
@@ -116,20 +118,21 @@ public final class BackupChain {
                 String file = part.file();
                 if (file != null
                         && !RowFile.sha256(link.directory.resolve(file)).equals(part.sha256())) {
-                    throw new BackupFailure(link.directory.resolve(file) + " is damaged: its checksum is another one");
+                    throw new BackupFailure(
+                            link.directory.resolve(file) + " is damaged: its checksum does not match the manifest.");
                 }
             }
         }
         for (SegmentPart part : manifest.segments()) {
             try (Rows rows = rows(part.segment())) {
-                require(rows.digest().equals(part.decoded().digest()), "segment " + part.segment());
+                require(rows.digest().equals(part.decoded().digest()), "Segment " + part.segment());
             }
         }
         RecordsPart records = manifest.records();
         if (records != null) {
             try (Rows rows = records()) {
                 String digest = HexFormat.of().formatHex(RecordsPart.bytes(rows.digest()));
-                require(digest.equals(records.digest()), "the part with the records");
+                require(digest.equals(records.digest()), "The record data");
             }
         }
     }
@@ -137,16 +140,16 @@ public final class BackupChain {
     private void require(boolean isWhole, String what) {
         if (!isWhole) {
             throw new BackupFailure(
-                    what + " of " + directory + " is damaged: its rows are not those that it was made of");
+                    what + " of " + directory + " is damaged: its rows do not match the digest in the manifest.");
         }
     }
 
-    /** A number that no other backup has. */
+    /** Returns an id for this backup: the first 64 bits of its manifest's SHA-256. */
     long number() throws IOException {
         return HexFormat.fromHexDigitsToLong(RowFile.sha256(directory.resolve(Manifest.NAME)), 0, Long.BYTES * 2);
     }
 
-    /** Files laid over each other, the newest first. */
+    /** Merges the sorted files of a chain. For each key, the newest file wins. */
     static final class Rows implements AutoCloseable {
         private final List<RowFile.Reader> files;
         private final List<@Nullable RowChange> heads = new ArrayList<>();
@@ -158,7 +161,7 @@ public final class BackupChain {
             }
         }
 
-        /** Null after the last one. */
+        /** Returns the next row that is not deleted, or null at the end. */
         @Nullable
         RowChange next() throws IOException {
             while (true) {
@@ -166,7 +169,7 @@ public final class BackupChain {
                 for (RowChange head : heads) {
                     boolean smaller =
                             head != null && (first == null || Arrays.compareUnsigned(head.key(), first.key()) < 0);
-                    first = smaller ? head : first; // of equal keys the newest file's
+                    first = smaller ? head : first; // For equal keys, the newest file wins.
                 }
                 if (first == null) {
                     return null;
@@ -183,7 +186,7 @@ public final class BackupChain {
             }
         }
 
-        /** The sum over all that are left. */
+        /** Consumes the remaining rows and returns their digest. */
         private Digest digest() throws IOException {
             Digest digest = Digest.ZERO;
             for (RowChange row = next(); row != null; row = next()) {

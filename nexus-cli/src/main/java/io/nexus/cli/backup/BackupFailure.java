@@ -1,6 +1,6 @@
 package io.nexus.cli.backup;
 
-/** A backup that cannot be made or used, in a sentence for the operator. */
+/** Reports that a backup cannot be made or restored. The message is written for the operator. */
 public final class BackupFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -15,12 +15,12 @@ public final class BackupFailure extends RuntimeException {
         this.stale = stale;
     }
 
-    /** The node that was asked may not have what others have. */
+    /** Creates the exception for a node whose replicas may lack committed writes. */
     static BackupFailure stale(String message) {
         return new BackupFailure(message, true);
     }
 
-    /** Another node, or the same one later, may do. */
+    /** Returns whether a retry, later or on another node, may succeed. */
     public boolean stale() {
         return stale;
     }

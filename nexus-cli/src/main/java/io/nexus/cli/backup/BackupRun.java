@@ -9,6 +9,7 @@ import io.nexus.api.v1.RecordRows;
 import io.nexus.api.v1.SegmentRows;
 import io.nexus.cli.backup.Manifest.RecordsPart;
 import io.nexus.cli.backup.Manifest.SegmentPart;
+import io.nexus.cli.common.Plurals;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.PositionCodec;
@@ -35,9 +36,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one backup: reads each segment of one node from a snapshot, then its records, and keeps what differs from the
- * backup that it builds on. A segment whose position is that of the base is not read at all. The directory appears whole,
- * under its name, when everything is on disk.
+ * Makes one backup. It reads each segment from a snapshot on one node, then the records, and stores the rows that
+ * differ from the base backup. A segment whose position equals that of the base is not read. The directory gets its
+ * final name atomically, once everything is on disk.
  */
 public final class BackupRun {
     private static final String RECORDS = "records.rows.gz";
@@ -48,15 +49,17 @@ public final class BackupRun {
     private final AgeLimit maxAge;
     private final Progress progress;
 
-    /** Hears how far it is. */
+    /** Receives the progress of a backup or restore. */
     @FunctionalInterface
     public interface Progress {
         void at(long rows, long expected, String what);
     }
 
     /**
-     * @param base null: everything is kept
-     * @param maxAge of each segment's copy on that node
+     * Prepares a backup.
+     *
+     * @param base the base of an incremental backup, or null for a full one
+     * @param maxAge the maximum staleness of each replica
      */
     public BackupRun(
             BackupServiceBlockingStub node,
@@ -74,15 +77,15 @@ public final class BackupRun {
     /**
      * Blocks until the backup is on disk.
      *
-     * @throws BackupFailure if it cannot be made, or would be older than allowed
+     * @throws BackupFailure if the backup cannot be made or would be too stale
      */
     public Manifest run() throws IOException {
         if (Files.exists(target)) {
-            throw new BackupFailure(target + " exists already: name a new directory");
+            throw new BackupFailure(target + " already exists. Name a new directory.");
         }
         DescribeBackupResponse cluster = node.describeBackup(DescribeBackupRequest.getDefaultInstance());
         if (cluster.getClusterId().isEmpty()) {
-            throw new BackupFailure("the node is in no cluster yet");
+            throw new BackupFailure("The node has not joined a cluster yet.");
         }
         checkBase(cluster.getClusterId());
         Map<Integer, Long> ages = AgeLimit.ages(cluster);
@@ -114,7 +117,7 @@ public final class BackupRun {
                 level == FeatureLevel.BASE ? null : level);
         Files.write(draft.resolve(Manifest.NAME), manifest.encode());
         publish(draft);
-        progress.at(counter.expected, counter.expected, counter.rows + " rows");
+        progress.at(counter.expected, counter.expected, Plurals.count(counter.rows, "row"));
         return manifest;
     }
 
@@ -140,12 +143,12 @@ public final class BackupRun {
             return;
         }
         if (!chain.manifest().cluster().equals(clusterId)) {
-            throw new BackupFailure(
-                    chain.directory() + " is of cluster " + chain.manifest().cluster() + ", this is " + clusterId);
+            throw new BackupFailure(chain.directory() + " is a backup of cluster "
+                    + chain.manifest().cluster() + ", but the node belongs to cluster " + clusterId + ".");
         }
         if (!Objects.equals(chain.directory().getParent(), target.getParent())) {
-            throw new BackupFailure("a backup lies beside the one that it builds on: " + target + " is not beside "
-                    + chain.directory());
+            throw new BackupFailure("The backup " + target + " must have the same parent directory as its base, "
+                    + chain.directory() + ".");
         }
     }
 
@@ -194,7 +197,7 @@ public final class BackupRun {
                 RowFile.sha256(file));
     }
 
-    /** The segment did not change since. */
+    /** Returns whether the segment is still at the given position. */
     private static boolean isAt(Position then, DescribeBackupResponse cluster) {
         return cluster.getPositionsList().stream()
                 .map(position -> PositionCodec.decode(position.toByteArray()))
@@ -215,8 +218,8 @@ public final class BackupRun {
             if (!message.getPosition().isEmpty()) {
                 Position position = PositionCodec.decode(message.getPosition().toByteArray());
                 if (!position.digest().equals(digest)) {
-                    throw new BackupFailure("the rows of segment " + segment
-                            + " are not those of its position: the node's copy is damaged, read another node");
+                    throw new BackupFailure("The rows of segment " + segment
+                            + " do not match its digest, so the node's replica is damaged. Back up another node.");
                 }
                 difference.end();
                 return new Read(position, message.getAgeMs(), rows, difference.written());
@@ -228,10 +231,10 @@ public final class BackupRun {
                 counter.row("segment " + segment);
             }
         }
-        throw new BackupFailure("segment " + segment + " ended before its position");
+        throw new BackupFailure("The stream of segment " + segment + " ended before its position arrived. Try again.");
     }
 
-    /** Read anew each time: there is no position that says whether they changed. */
+    /** Backs up the records. They are always read in full, because no position shows whether they changed. */
     private RecordsPart records(DescribeBackupResponse cluster, Path draft, Counter counter) throws IOException {
         RecordsPart before = base == null ? null : base.manifest().records();
         Path file = draft.resolve(RECORDS);
@@ -258,7 +261,7 @@ public final class BackupRun {
             written = difference.written();
         }
         if (!Arrays.equals(told, RecordsPart.bytes(digest))) {
-            throw new BackupFailure("the records ended early: try again");
+            throw new BackupFailure("The stream of records ended early. Try again.");
         }
         String sum = HexFormat.of().formatHex(told);
         if (before != null && written == 0) {

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What a restore did not enter, as CSV. Each line is written before the restore goes on: the cluster tells it once, and the
- * restore may break off. There is no file where there is nothing to tell. One thread.
+ * Appends the conflicts of a restore to a CSV file. Each line is flushed before the restore continues, because the
+ * cluster reports a conflict only once and the restore may be interrupted. An empty file is deleted on close. Not
+ * thread-safe.
  */
 public final class ConflictFile implements Consumer<RestoreConflict>, AutoCloseable {
     private static final int FIRST_MAX = 50;
@@ -24,7 +25,7 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
     private final List<RestoreConflict> first = new ArrayList<>();
     private long count;
 
-    /** Goes on after what earlier runs wrote there, which nobody tells again. */
+    /** Opens the file for appending, because the conflicts of earlier runs are not reported again. */
     public ConflictFile(Path path) throws IOException {
         this.path = path;
         this.out = Files.newBufferedWriter(
@@ -40,8 +41,8 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
             out.write(CsvLine.of(List.of(conflict.getWhat(), conflict.getSubscriberId(), conflict.getWhy())) + "\n");
             out.flush();
         } catch (IOException e) {
-            throw new BackupFailure("cannot write " + path + " (" + e + "), where this belongs: " + conflict.getWhat()
-                    + " of " + conflict.getSubscriberId() + ", " + conflict.getWhy());
+            throw new BackupFailure("Cannot write to " + path + " (" + e + "). This conflict was not recorded: "
+                    + conflict.getWhat() + " of " + conflict.getSubscriberId() + ", " + conflict.getWhy());
         }
         if (first.size() < FIRST_MAX) {
             first.add(conflict);
@@ -53,12 +54,12 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
         return path;
     }
 
-    /** Of this run. */
+    /** Returns the number of conflicts in this run. */
     public long count() {
         return count;
     }
 
-    /** Of this run, the first {@value #FIRST_MAX} at most. */
+    /** Returns the first conflicts of this run, at most {@value #FIRST_MAX}. */
     public List<RestoreConflict> first() {
         return List.copyOf(first);
     }

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the rows that the base has not, and which of the base's are gone. One thread. */
+/**
+ * Writes the rows that differ from a base backup, and a deletion for each base row that is gone. Rows must arrive in
+ * key order. Not thread-safe.
+ */
 final class Difference implements AutoCloseable {
     private final BackupChain.@Nullable Rows base;
     private final RowFile.Writer out;
@@ -43,7 +46,7 @@ final class Difference implements AutoCloseable {
         head = base == null ? null : base.next();
     }
 
-    /** Rows that were written, deletions included. */
+    /** Returns the number of rows written, including deletions. */
     long written() {
         return out.rows();
     }

@@ -19,17 +19,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a backup consists of: {@value #NAME} in its directory.
+ * Describes a backup; stored as {@value #NAME} in its directory. Jackson takes the JSON field names from the record
+ * components, so they must not be renamed.
  *
- * @param format of the backup, {@value #FORMAT}
- * @param cluster id of the cluster that it is of
- * @param node id of the node that was read
- * @param madeAt ISO 8601
- * @param base name of the directory beside this one that it builds on; null: it is whole
- * @param baseSha256 of the base's manifest
- * @param records null: a backup of format 1, which has none
- * @param featureLevel of the cluster; null at level 0. The first release refuses a manifest with this field, and so never
- *     meets rows that it cannot decode.
+ * @param format the backup format; this version writes {@value #FORMAT}
+ * @param cluster the id of the source cluster
+ * @param node the id of the node that was read
+ * @param madeAt the creation time, in ISO 8601
+ * @param base the name of the sibling directory with the base backup, or null for a full backup
+ * @param baseSha256 the checksum of the base's manifest
+ * @param records null in format 1, which has no records
+ * @param featureLevel the cluster's feature level, or null at level 0. The first release refuses a manifest with this
+ *     field, and so never meets rows that it cannot decode.
  */
 public record Manifest(
         int format,
@@ -48,9 +49,9 @@ public record Manifest(
             .enable(SerializationFeature.INDENT_OUTPUT)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
 
-    /** What has a file of its own. */
+    /** A part of the backup that can have its own file. */
     sealed interface Part {
-        /** Null: as in the base. */
+        /** Returns the file name, or null if the part is unchanged from the base. */
         @Nullable
         String file();
 
@@ -59,15 +60,15 @@ public record Manifest(
     }
 
     /**
-     * Subscriber configurations, sessions and devices.
+     * The subscriber, session and device records.
      *
-     * @param records in all
-     * @param ageMillis since the node that was silent for longest was last heard, when they were read: what it wrote since
-     *     may be missing; -1: one was never heard; null: a backup that does not say
-     * @param digest sum over all rows, in hex
-     * @param file null: as in the base
-     * @param written rows in the file, deletions included
-     * @param sha256 of the file
+     * @param records the total number of records
+     * @param ageMillis the longest time since the source node had heard from any other node, whose later writes may be
+     *     missing; -1 if it had never heard from one, or null if the backup does not record this
+     * @param digest the digest of all rows, in hex
+     * @param file the file name, or null if the records are unchanged from the base
+     * @param written the number of rows in the file, including deletions
+     * @param sha256 the checksum of the file
      */
     public record RecordsPart(
             long records,
@@ -88,14 +89,14 @@ public record Manifest(
     /**
      * One segment.
      *
-     * @param position up to where it is complete, as the cluster's nodes write positions, in base64
-     * @param clock the state's clock there, ISO 8601
-     * @param ageMillis how old the position was at most when it was read: whatever the cluster had decided before is in it;
-     *     -1: not known; null: a backup that does not say
-     * @param rows in all
-     * @param file null: as in the base
-     * @param written rows in the file, deletions included
-     * @param sha256 of the file
+     * @param position the encoded position up to which the segment is complete, in base64
+     * @param clock the lease clock at that position, in ISO 8601
+     * @param ageMillis the staleness when the segment was read, so every older commit is included; -1 if unknown, or
+     *     null if the backup does not record this
+     * @param rows the total number of rows
+     * @param file the file name, or null if the segment is unchanged from the base
+     * @param written the number of rows in the file, including deletions
+     * @param sha256 the checksum of the file
      */
     public record SegmentPart(
             int segment,
@@ -138,12 +139,13 @@ public record Manifest(
         try {
             Manifest manifest = JSON.readValue(Files.readAllBytes(file), Manifest.class);
             if (manifest.format != FORMAT && manifest.format != FORMAT_WITHOUT_RECORDS) {
-                throw new BackupFailure(file + " is of format " + manifest.format + ", known is " + FORMAT);
+                throw new BackupFailure(file + " has format " + manifest.format
+                        + ", but this version supports only formats up to " + FORMAT + ".");
             }
             Integer level = manifest.featureLevel;
             if (level != null && level > FeatureLevel.HIGHEST) {
-                throw new BackupFailure(file + " is of feature level " + level
-                        + ", but this version supports only level " + FeatureLevel.HIGHEST + ". Use a newer version.");
+                throw new BackupFailure(file + " has feature level " + level + ", but this version supports only level "
+                        + FeatureLevel.HIGHEST + ". Use a newer version.");
             }
             return manifest;
         } catch (JacksonException e) {
@@ -155,7 +157,7 @@ public record Manifest(
         return JSON.writeValueAsBytes(this);
     }
 
-    /** All that may have a file. */
+    /** Returns the segments and the records. */
     List<Part> parts() {
         List<Part> parts = new ArrayList<>(segments);
         if (records != null) {

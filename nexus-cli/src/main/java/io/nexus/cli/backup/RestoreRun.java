@@ -15,6 +15,7 @@ import io.nexus.api.v1.RestoreServiceGrpc.RestoreServiceBlockingStub;
 import io.nexus.api.v1.RestoreStage;
 import io.nexus.cli.backup.BackedSegment.RowTaker;
 import io.nexus.cli.backup.BackedSegment.Share;
+import io.nexus.cli.common.Plurals;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.model.GroupEntry;
@@ -32,8 +33,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a backup back in the order in which a network needs it: who has what in each pool, then what names pools, then
- * records, and history last. Everything may be sent again; the cluster remembers how far each pool has come.
+ * Restores a backup in the order that returns the network to service soonest: the addresses of each pool, then pool
+ * groups and ISPs, then records, and finally history. Every request can be repeated, because the cluster tracks the
+ * progress of each pool.
  */
 public final class RestoreRun {
     private static final int AT_ONCE = 200;
@@ -45,17 +47,17 @@ public final class RestoreRun {
     private final Consumer<RestoreConflict> conflicts;
 
     private final Map<Integer, PoolEntry> wanted = new TreeMap<>();
-    private final Map<Integer, ReturningPool> pools = new TreeMap<>(); // by instance in the backup
+    private final Map<Integer, ReturningPool> pools = new TreeMap<>(); // Keyed by the instance number in the backup.
     private final Set<String> absentGroups = new HashSet<>();
     private long expected = 1;
     private long done;
 
     /**
-     * What is wanted.
+     * Selects what to restore.
      *
-     * @param pool id of the only pool to bring back; null: all, into an empty cluster
-     * @param again also where pools exist already: what they lack is entered, what contradicts is named
-     * @param lostRecords only records, but all of them, also if they came back from it before: the cluster has lost them since
+     * @param pool the only pool to restore, or null to restore everything into an empty cluster
+     * @param again whether to merge into existing pools, adding missing rows and reporting conflicts
+     * @param lostRecords whether to restore only the records, even if this backup was restored before
      */
     public record Terms(@Nullable String pool, boolean again, boolean lostRecords) {
         public Terms(@Nullable String pool, boolean again) {
@@ -64,17 +66,21 @@ public final class RestoreRun {
     }
 
     /**
-     * What became of it.
+     * The outcome of a restore.
      *
-     * @param pools that exist, without those that were gone when the backup was made
-     * @param rows of addresses, reservations and history that are back
-     * @param records that are back
-     * @param earlier how many conflicts earlier runs of the same restore told of
-     * @param known pools that were back already, from the same backup
+     * @param pools the number of restored pools, excluding deleted pools that have only history
+     * @param rows the number of restored address, reservation and history rows
+     * @param records the number of restored records
+     * @param earlier the number of conflicts that earlier runs of this restore reported
+     * @param known the number of pools that were already restored from this backup
      */
     public record Result(int pools, long rows, long records, long earlier, long known) {}
 
-    /** @param conflicts hears of everything that is not entered, as soon as it is known */
+    /**
+     * Prepares a restore.
+     *
+     * @param conflicts receives each item that is not restored, as soon as the cluster reports it
+     */
     public RestoreRun(
             BackupServiceBlockingStub node,
             BackupChain backup,
@@ -88,7 +94,7 @@ public final class RestoreRun {
         this.conflicts = conflicts;
     }
 
-    /** Blocks until everything is there. The backup should have been verified. */
+    /** Blocks until the restore is complete. The caller should verify the backup first. */
     public Result run() throws IOException {
         String cluster = backup.manifest().cluster();
         long origin =
@@ -99,7 +105,7 @@ public final class RestoreRun {
         return result(records);
     }
 
-    /** Answers how many records are back. */
+    /** Restores the selected pools and, in a full restore, everything else. Returns the number of restored records. */
     private long restore(Target target) throws IOException {
         BackedCatalogue catalogue = readCatalogue();
         requireEmpty();
@@ -133,9 +139,9 @@ public final class RestoreRun {
         int there =
                 node.describeBackup(DescribeBackupRequest.getDefaultInstance()).getPools();
         if (terms.pool == null && there > 0 && !terms.again) {
-            throw new BackupFailure("the cluster has " + there
-                    + " pools already: a whole backup goes into an empty cluster. Name one pool with --pool, or go on with a"
-                    + " restore that broke off with --again");
+            throw new BackupFailure("The cluster already has " + Plurals.count(there, "pool")
+                    + ", and a full restore needs an empty cluster. Select one pool with --pool, or resume an"
+                    + " interrupted restore with --again.");
         }
     }
 
@@ -150,7 +156,7 @@ public final class RestoreRun {
             }
         }
         if (terms.pool != null && wanted.isEmpty()) {
-            throw new BackupFailure("the backup has no pool " + terms.pool);
+            throw new BackupFailure("The backup has no pool " + terms.pool + ".");
         }
         return catalogue;
     }
@@ -159,9 +165,10 @@ public final class RestoreRun {
         return terms.pool == null || terms.pool.equals(pool.spec().id());
     }
 
-    /* --------------- pools --------------- */
-
-    /** In the order of their numbers, so that they keep them; of those that were gone only what has a history. */
+    /**
+     * Creates the pools in instance order, so that they get the same numbers. A deleted pool is included only if it has
+     * history.
+     */
     private void place(Target target, List<BackedSegment> segments) {
         Map<Integer, Share> shares = new TreeMap<>();
         segments.forEach(segment -> shares.putAll(segment.shares()));
@@ -186,7 +193,7 @@ public final class RestoreRun {
         });
     }
 
-    /** What has its place by now, or its name, stays, and everything else goes on. */
+    /** When merging, reports a rejection as a conflict so that the restore continues. Rethrows any other failure. */
     private void leaveOut(String what, StatusRuntimeException refused) {
         if (!terms.again || !Target.isRefusal(refused)) {
             throw refused;
@@ -221,10 +228,8 @@ public final class RestoreRun {
                 }
             }
         }
-        pools.values().forEach(pool -> pool.reach(then)); // also what its segment never heard of
+        pools.values().forEach(pool -> pool.reach(then)); // Includes pools that are only in the catalogue.
     }
-
-    /* --------------- what else there is --------------- */
 
     private void restoreCatalogue(Target target, BackedCatalogue catalogue, List<BackedSegment> segments)
             throws IOException {
@@ -247,7 +252,11 @@ public final class RestoreRun {
         claims.forEach((group, some) -> claim(target, catalogue.groups().get(group), some));
     }
 
-    /** @param group null: it was gone, and its claims mean nothing */
+    /**
+     * Sends a batch of bindings and clears the list.
+     *
+     * @param group null if the pool group was deleted, in which case its bindings are dropped
+     */
     private void claim(Target target, @Nullable GroupEntry group, List<ByteString> claims) {
         if (group != null && !claims.isEmpty() && !absentGroups.contains(group.id())) {
             try {

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * One pool on its way back: its rows are sent in batches, in their order. What the cluster has gone through already, in a
- * restore that broke off, is passed over. One thread; blocks on the network.
+ * Sends the rows of one pool to the cluster in ordered batches, and skips those that an interrupted restore has already
+ * sent. Not thread-safe; blocks on the network.
  */
 final class ReturningPool {
     private static final int ROWS_AT_ONCE = 200;
@@ -39,10 +39,10 @@ final class ReturningPool {
     private RestoreStage reached = RestoreStage.RESTORE_FILLING;
 
     /**
-     * Makes the pool, or finds it.
+     * Creates the pool in the cluster, or finds it there.
      *
-     * @param share what else the backup has of it
-     * @param conflicts hears of what is not entered
+     * @param share the pool's counters and history bounds in the backup
+     * @param conflicts receives each item that is not restored
      */
     ReturningPool(
             Target target,
@@ -72,7 +72,7 @@ final class ReturningPool {
         if (placed.getDiffers() && !isComplete()) {
             conflicts.accept(RestoreConflict.newBuilder()
                     .setWhat("pool " + from.spec().id())
-                    .setWhy("is there with other settings, which stay")
+                    .setWhy("the pool exists with different settings, which are kept")
                     .build());
         }
     }
@@ -81,7 +81,7 @@ final class ReturningPool {
         return from.spec().id();
     }
 
-    /** The same backup was entered before. */
+    /** Returns whether an earlier run fully restored this pool from the same backup. */
     boolean isComplete() {
         return placed.getStage() == RestoreStage.RESTORE_COMPLETE;
     }
@@ -98,7 +98,7 @@ final class ReturningPool {
         }
     }
 
-    /** All rows that belong to this stage were added. */
+    /** Sends the remaining rows and moves the pool to the given stage. */
     void reach(RestoreStage stage) {
         if (!isComplete() && reached.compareTo(stage) < 0) {
             send(stage);
@@ -126,12 +126,12 @@ final class ReturningPool {
         bytes = 0;
     }
 
-    /** Rows of the backup that are so now, or were when they were entered. */
+    /** Returns the number of rows that this run and earlier runs restored without a conflict. */
     long returned() {
         return entered - leftOut;
     }
 
-    /** Of an earlier run, which told of them. */
+    /** Returns the number of conflicts that earlier runs reported. */
     long leftOutBefore() {
         return placed.getLeftOut();
     }

@@ -26,8 +26,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows in the order of their keys, changed or deleted: gzip of chunks, each its length (u32) and the rows as they travel
- * in the feed.
+ * Reads and writes a backup file of rows and deletions in key order. The file is a gzip stream of chunks; each chunk is
+ * a 32-bit length followed by rows in the feed's encoding.
  */
 final class RowFile {
     private static final int CHUNK_BYTES = 64 << 10;
@@ -39,7 +39,7 @@ final class RowFile {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("The JDK does not provide SHA-256.", e);
         }
     }
 
@@ -51,7 +51,7 @@ final class RowFile {
         }
     }
 
-    /** Durable when it is closed. */
+    /** Writes a row file. Closing it does not fsync; {@code BackupRun} does that before it publishes the backup. */
     static final class Writer implements AutoCloseable {
         private final FileOutputStream file;
         private final DataOutputStream out;
@@ -106,7 +106,7 @@ final class RowFile {
             this.in = new DataInputStream(new GZIPInputStream(new BufferedInputStream(Files.newInputStream(path))));
         }
 
-        /** Null after the last one. */
+        /** Returns the next row, or null at the end. */
         @Nullable
         RowChange next() throws IOException {
             if (rows.isEmpty()) {
@@ -117,7 +117,7 @@ final class RowFile {
                     return null;
                 }
                 if (length < 0 || length > CHUNK_BYTES_MAX) {
-                    throw new BackupFailure(path + " is damaged: a chunk of " + length + " bytes");
+                    throw new BackupFailure(path + " is damaged: it has a chunk length of " + length + " bytes.");
                 }
                 try {
                     rows.addAll(RowCodec.decode(in.readNBytes(length)));

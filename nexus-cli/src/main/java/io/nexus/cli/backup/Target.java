@@ -13,17 +13,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The cluster that a backup comes back to. Every call may be made again, so an election on the way does not end a restore.
+ * The cluster that a backup is restored into. Calls are idempotent and retried, so an election does not end a restore.
  *
- * @param origin the cluster that the backup is of, as a number
- * @param backup the backup, as a number
+ * @param origin a hash of the source cluster's id
+ * @param backup the id of the backup
  */
 record Target(RestoreServiceBlockingStub node, long origin, long backup) {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int CALL_SECONDS = 30;
 
-    /** Blocks until it is answered; fails with what it was refused for, or with the last failure after a minute. */
+    /**
+     * Makes a call, and retries it for up to a minute while the cluster is unavailable. Other failures are thrown at
+     * once.
+     */
     <R> R call(Function<RestoreServiceBlockingStub, R> call) {
         long end = System.nanoTime() + PATIENCE_NANOS;
         while (true) {
@@ -40,7 +43,7 @@ record Target(RestoreServiceBlockingStub node, long origin, long backup) {
         }
     }
 
-    /** The same for a message with a request id: all attempts share one id, and a retry states its age. */
+    /** Like {@link #call}, for a message with a request id: all attempts share one id, and a retry states its age. */
     <Q, R> R callOnce(Supplier<Q> request, BiFunction<RestoreServiceBlockingStub, Q, R> call) {
         String requestId = UUID.randomUUID().toString();
         long start = System.nanoTime();
@@ -52,7 +55,7 @@ record Target(RestoreServiceBlockingStub node, long origin, long backup) {
         });
     }
 
-    /** The cluster would say no again, however often it is asked. */
+    /** Returns whether the failure is a rejection that a retry would not change. */
     static boolean isRefusal(StatusRuntimeException failure) {
         return switch (failure.getStatus().getCode()) {
             case ALREADY_EXISTS, FAILED_PRECONDITION, INVALID_ARGUMENT, RESOURCE_EXHAUSTED -> true;

@@ -1,6 +1,6 @@
 /**
- * Backups on disk: a directory for each, with a manifest and a file of sorted rows for each segment that changed since the
- * backup that it builds on. One thread; everything blocks on disk or on the network.
+ * Makes and restores backups. A backup is a directory with a manifest and one file of sorted rows for each segment that
+ * changed since the base backup. The classes run on one thread and block on disk and network.
  */
 @NullMarked
 package io.nexus.cli.backup;

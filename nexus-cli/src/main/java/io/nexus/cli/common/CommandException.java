@@ -1,6 +1,6 @@
 package io.nexus.cli.common;
 
-/** A command that cannot go on, with what to tell the person and the shell. */
+/** Ends a command with a message for the user and an exit code. It carries no stack trace. */
 public final class CommandException extends RuntimeException {
     private final ExitCode code;
 

@@ -3,7 +3,7 @@ package io.nexus.cli.common;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.call.Failure;
 
-/** What the {@code nexus} command returns to the shell; documented in {@code docs/reference/cli.md}. */
+/** The exit codes of the {@code nexus} command, as documented in {@code docs/reference/cli.md}. */
 public enum ExitCode {
     OK(0, "success"),
     FAILED(1, "unexpected error; bench: an incorrect response, or a phase without responses"),

@@ -10,6 +10,7 @@ import io.nexus.api.v1.LookupByIPRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.output.Colors;
@@ -24,8 +25,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a newcomer should see: allocate on all nodes, look up on all nodes, kill the owner, watch it go on, bring it
- * back, and count. Every claim that it prints was just measured; a broken one is a violation in the ledger.
+ * Runs the quickstart demonstration: it allocates addresses, looks them up on every node, kills a leader, restarts it
+ * and verifies every allocation. It measures each result that it prints, and records failures as violations in the
+ * ledger.
  */
 public final class DemoTour {
     static final String POOL_V4 = "demo-v4";
@@ -47,7 +49,7 @@ public final class DemoTour {
         this.colors = colors;
     }
 
-    /** @return what was violated; empty if every promise held */
+    /** Runs all steps and returns the violations, of which there should be none. */
     public List<String> run(List<Subscriber> subscribers) throws InterruptedException {
         start();
         Pool pool = createPools();
@@ -98,7 +100,7 @@ public final class DemoTour {
                     .join();
             for (Pool pool : List.of(v4, v6)) {
                 say(
-                        "%s  %s, %,d to hand out as /%d, segment %d, owner %s",
+                        "%s  %s, %,d allocatable as /%d, segment %d, leader %s",
                         pool.getSpec().getId(),
                         pool.getSpec().getCidr(),
                         pool.getSize(),
@@ -129,7 +131,7 @@ public final class DemoTour {
         }
         heading(String.format(
                 Locale.ROOT,
-                "Allocate for %,d subscribers (%,d requests), each sent to the owner of its pool, %d at a time",
+                "Allocate for %,d subscribers (%,d requests, %d in flight) at each pool's leader",
                 subscribers.size(),
                 requests.size(),
                 IN_FLIGHT));
@@ -142,9 +144,9 @@ public final class DemoTour {
                     done -> bar.at(done, String.format(Locale.ROOT, "%,.0f/s", done / bar.seconds())));
             bar.result(String.format(Locale.ROOT, "%,.0f/s, %s", result.perSecond(), result.latency()));
             CallCounters.Totals calls = client.stats().calls();
-            say("%,d went straight to the owner, %,d through another node", calls.direct(), calls.fallback());
+            say("%,d went directly to the leader, %,d through another node", calls.direct(), calls.fallback());
             if (result.failed() > 0) {
-                ledger.violation(result.failed() + " allocations failed on a healthy cluster");
+                ledger.violation(Plurals.count(result.failed(), "allocation") + " failed on a healthy cluster");
             }
         }
     }
@@ -158,7 +160,7 @@ public final class DemoTour {
     }
 
     private void lookUpEverywhere() throws InterruptedException {
-        heading("Look subscribers up on every node, by id and by address");
+        heading("Look up subscribers on every node, by id and by address");
         List<Ledger.Entry> sample = new ArrayList<>(ledger.entries());
         Collections.shuffle(sample, new Random(1));
         List<Ledger.Entry> some = sample.subList(0, Math.min(LOOKUP_SAMPLE, sample.size()));
@@ -170,7 +172,8 @@ public final class DemoTour {
                         "%s  by id %,.0f/s (%s), by address %,.0f/s (%s)",
                         node.name(), byId.perSecond(), byId.latency(), byIp.perSecond(), byIp.latency());
                 if (byId.failed() + byIp.failed() > 0) {
-                    ledger.violation((byId.failed() + byIp.failed()) + " lookups failed on " + node.name());
+                    ledger.violation(
+                            Plurals.count(byId.failed() + byIp.failed(), "lookup") + " failed on " + node.name());
                 }
             }
         }
@@ -198,7 +201,7 @@ public final class DemoTour {
         try (NexusClient client = client(cluster.servers())) {
             ownerName = nodeName(client.getPool(pool.getSpec().getId()).join().getOwner());
         }
-        heading("Kill " + ownerName + ", the owner of " + POOL_V4 + ", with SIGKILL");
+        heading("Kill " + ownerName + ", the leader of " + POOL_V4 + ", with SIGKILL");
         NodeProcess owner = cluster.node(ownerName);
         List<NodeProcess> survivors =
                 cluster.nodes().stream().filter(node -> node != owner).toList();
@@ -213,10 +216,10 @@ public final class DemoTour {
             LookupWatch watch = watches.get(i);
             watch.close();
             say(
-                    "lookups on %s meanwhile: %,d answered, %d failed, longest wait %d ms",
+                    "lookups on %s during the failover: %,d answered, %d failed, longest gap %d ms",
                     survivors.get(i).name(), watch.answered(), watch.failed(), watch.longestGapMillis());
             if (watch.failed() > 0 || watch.answered() == 0) {
-                ledger.violation(watch.failed() + " lookups failed on "
+                ledger.violation(Plurals.count(watch.failed(), "lookup") + " failed on "
                         + survivors.get(i).name() + " while " + ownerName + " was down");
             }
         }
@@ -241,7 +244,7 @@ public final class DemoTour {
                     "%,d more allocated on two nodes, %,.0f/s, %s",
                     result.succeeded(), result.perSecond(), result.latency());
             if (result.failed() > 0) {
-                ledger.violation(result.failed() + " allocations failed after the failover");
+                ledger.violation(Plurals.count(result.failed(), "allocation") + " failed after the failover");
             }
         }
     }
@@ -263,7 +266,7 @@ public final class DemoTour {
         say(
                 "ready after %.1f s, %s after %.1f s",
                 ready,
-                level ? "equal to the others in every segment (position and digest)" : "NOT equal to the others",
+                level ? "caught up in every segment (same position and digest)" : "NOT caught up",
                 (System.nanoTime() - begin) / 1e9);
         if (!level) {
             ledger.violation(owner.name() + " did not catch up within a minute");
@@ -280,13 +283,13 @@ public final class DemoTour {
                         all, IN_FLIGHT, (entry, i) -> bySubscriber(node, client, entry), done -> bar.at(done, ""));
                 bar.result(String.format(Locale.ROOT, "%,d found", result.succeeded()));
                 if (result.failed() > 0) {
-                    ledger.violation(result.failed() + " lookups failed on " + node.name());
+                    ledger.violation(Plurals.count(result.failed(), "lookup") + " failed on " + node.name());
                 }
             }
         }
         List<String> violations = ledger.violations();
         if (violations.isEmpty()) {
-            say("%s", colors.green("no address was given twice, none was lost"));
+            say("%s", colors.green("no address was allocated twice, and no allocation was lost"));
         } else {
             violations.stream().limit(20).forEach(violation -> say("%s", colors.red("VIOLATION: " + violation)));
         }

@@ -9,9 +9,13 @@ import java.util.function.LongConsumer;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Runs a bounded number of asynchronous calls at a time over a list, and measures them. */
+/** Makes one asynchronous call for each item of a list, with a bounded number in flight, and measures the calls. */
 final class Flow {
-    /** @param latencyMicros of the calls that succeeded */
+    /**
+     * The measurements of a run.
+     *
+     * @param latencyMicros the latencies of all calls, including failed ones
+     */
     record Result(long succeeded, long failed, double seconds, Histogram latencyMicros) {
         double perSecond() {
             return succeeded / seconds;
@@ -29,8 +33,10 @@ final class Flow {
     private Flow() {}
 
     /**
-     * @param call starts the call for an item; the number is its place in the list
-     * @param progress told from the calling thread how many calls were started
+     * Blocks until all calls have completed.
+     *
+     * @param call starts the call for an item and its index
+     * @param progress receives the number of started calls, on the calling thread
      */
     static <T> Result run(
             List<T> items, int inFlight, BiFunction<T, Integer, CompletableFuture<?>> call, LongConsumer progress)

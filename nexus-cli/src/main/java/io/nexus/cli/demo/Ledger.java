@@ -6,7 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** What the cluster acknowledged, kept outside of it, to hold it to its word. Thread-safe. */
+/** Records acknowledged allocations outside the cluster, to detect duplicates and losses. Thread-safe. */
 public final class Ledger {
     /** One acknowledged allocation. */
     public record Entry(String pool, String subscriber, String address) {}
@@ -22,15 +22,16 @@ public final class Ledger {
                 allocation.getIp() + "/" + allocation.getPrefixLength());
         Entry before = byAddress.putIfAbsent(entry.address(), entry);
         if (before != null && !before.equals(entry)) {
-            violations.add(entry.address() + " was given to " + before.subscriber() + " and to " + entry.subscriber());
+            violations.add(
+                    entry.address() + " was allocated to " + before.subscriber() + " and to " + entry.subscriber());
         }
         Entry held = byHolder.putIfAbsent(key(entry.pool(), entry.subscriber()), entry);
         if (held != null && !held.equals(entry)) {
-            violations.add(entry.subscriber() + " was told " + held.address() + " and then " + entry.address());
+            violations.add(entry.subscriber() + " was allocated " + held.address() + " and then " + entry.address());
         }
     }
 
-    /** Compares what a node says now with what was acknowledged. */
+    /** Records a violation if a node's response lacks the acknowledged allocation. */
     public void check(String node, Entry entry, java.util.List<Allocation> answer) {
         boolean there = answer.stream()
                 .anyMatch(a -> a.getPoolId().equals(entry.pool())
@@ -38,7 +39,7 @@ public final class Ledger {
                         && (a.getIp() + "/" + a.getPrefixLength()).equals(entry.address()));
         if (!there) {
             violations.add(node + " does not know that " + entry.subscriber() + " holds " + entry.address()
-                    + "; it says: " + answer.stream().map(Allocation::getIp).toList());
+                    + "; it returned: " + answer.stream().map(Allocation::getIp).toList());
         }
     }
 

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
-/** Looks subscribers up on one node without pause, on a thread of its own, and notes every failure and gap. */
+/** Looks up subscribers on one node in a loop on its own thread, and records the failures and the longest gap. */
 final class LookupWatch implements AutoCloseable {
     private final String server;
     private final List<Ledger.Entry> entries;
@@ -39,7 +39,7 @@ final class LookupWatch implements AutoCloseable {
         return longestGapNanos / 1_000_000;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer: this thread
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the counters.
     private void run() {
         try (NexusClient client = new NexusClient(List.of(server), Duration.ofSeconds(1))) {
             long last = System.nanoTime();

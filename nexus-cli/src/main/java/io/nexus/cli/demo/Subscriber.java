@@ -16,7 +16,7 @@ public record Subscriber(String id, String mac, String duid, int iaid, boolean w
         try {
             List<String> lines = Files.readAllLines(file);
             if (lines.isEmpty() || !lines.get(0).equals(HEADER)) {
-                throw new CommandException(ExitCode.USAGE, file + ":1: the header must be " + HEADER);
+                throw new CommandException(ExitCode.USAGE, file + ":1: The header must be " + HEADER);
             }
             List<Subscriber> subscribers = new ArrayList<>(lines.size());
             for (int i = 1; i < lines.size(); i++) {
@@ -24,14 +24,15 @@ public record Subscriber(String id, String mac, String duid, int iaid, boolean w
             }
             return subscribers;
         } catch (IOException e) {
-            throw new CommandException(ExitCode.USAGE, "cannot read the subscribers: " + e);
+            throw new CommandException(ExitCode.USAGE, "Cannot read the subscriber file: " + e);
         }
     }
 
     private static Subscriber parse(Path file, int lineNumber, String line) {
         String[] cells = line.split(",", -1);
         if (cells.length != 5 || cells[0].isEmpty()) {
-            throw new CommandException(ExitCode.USAGE, file + ":" + lineNumber + ": expected five cells, got: " + line);
+            throw new CommandException(
+                    ExitCode.USAGE, file + ":" + lineNumber + ": Expected five cells, but found: " + line);
         }
         int iaid = cells[3].isEmpty() ? 0 : Integer.parseInt(cells[3]);
         return new Subscriber(cells[0], cells[1], cells[2], iaid, cells[4].contains("v6"));

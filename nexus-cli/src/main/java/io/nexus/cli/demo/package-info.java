@@ -1,6 +1,6 @@
 /**
- * A real cluster of processes on loopback, and the tour through it that {@code scripts/quickstart} gives. The tour runs
- * on one thread; what it measures in the background says so.
+ * The demonstration that {@code scripts/quickstart} runs on a local cluster. It runs on one thread, unless a class says
+ * otherwise.
  */
 @NullMarked
 package io.nexus.cli.demo;

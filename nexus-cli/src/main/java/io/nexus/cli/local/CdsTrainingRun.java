@@ -17,9 +17,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Two nodes in this process that live for a few seconds and do everything once, so that its classes are loaded: also
- * what a node needs to speak to others, to be elected and to lead them. On loopback, with data in a temporary
- * directory. One thread.
+ * Runs two embedded nodes for a few seconds and exercises the common paths, including elections and replication, so
+ * that the JVM loads their classes into a class data sharing (CDS) archive. The nodes use loopback and a temporary
+ * directory.
  */
 public final class CdsTrainingRun {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -27,7 +27,11 @@ public final class CdsTrainingRun {
 
     private CdsTrainingRun() {}
 
-    /** Throws IOException with the reason if the node does not do what it should. */
+    /**
+     * Runs the training workload.
+     *
+     * @throws IOException if a node does not start or respond
+     */
     public static void run() throws IOException {
         Path dir = Files.createTempDirectory("nexus-rehearsal");
         try {
@@ -38,7 +42,8 @@ public final class CdsTrainingRun {
                     read("http://" + node.http());
                 }
             } finally {
-                nodes.parallelStream().forEach(EmbeddedNode::close); // each waits for somebody to take over
+                nodes.parallelStream()
+                        .forEach(EmbeddedNode::close); // In parallel: each waits for a leadership transfer.
             }
         } finally {
             DataDirectories.remove(dir);
@@ -51,7 +56,7 @@ public final class CdsTrainingRun {
             PoolSpec pool =
                     PoolSpec.newBuilder().setId(POOL).setCidr("100.64.0.0/24").build();
             client.createPool(CreatePoolRequest.newBuilder().setSpec(pool).build())
-                    .join(); // the same again at the second node
+                    .join(); // Idempotent, so it also succeeds on the second node.
             for (int i = 0; i < 50; i++) {
                 AllocateRequest request = AllocateRequest.newBuilder()
                         .setSubscriberId("s" + i)

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** What nodes that ran for a while leave on the disk. */
+/** Locates and removes the data directories of local nodes. */
 public final class DataDirectories {
     private DataDirectories() {}
 
-    /** Removes the directory with all that is in it; does nothing where it is not. */
+    /** Removes the directory recursively, if it exists. */
     public static void remove(Path dir) {
         if (!Files.exists(dir)) {
             return;
@@ -21,16 +21,16 @@ public final class DataDirectories {
                 Files.delete(path);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot remove " + dir + ": " + e, e);
+            throw new UncheckedIOException("Cannot remove " + dir + ": " + e, e);
         }
     }
 
-    /** Where the node of this number, from 1, has its data in the directory of a cluster. */
+    /** Returns the directory of a node within its cluster's directory. Nodes are numbered from 1. */
     public static Path node(Path dir, int number) {
         return dir.resolve("n" + number);
     }
 
-    /** Removes what the first nodes have in the directory of their cluster; whatever else is there is not ours. */
+    /** Removes the directories of nodes 1 to {@code count}, and leaves other files alone. */
     public static void removeNodes(Path dir, int count) {
         for (int i = 1; i <= count; i++) {
             remove(node(dir, i));

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** A node in this process, alone or with others, on free ports of loopback. One thread. */
+/** Runs a node inside this JVM on free loopback ports, alone or as part of a cluster. Not thread-safe. */
 public final class EmbeddedNode implements AutoCloseable {
     private static final long READY_NANOS = Duration.ofSeconds(60).toNanos();
     private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
@@ -25,14 +25,14 @@ public final class EmbeddedNode implements AutoCloseable {
     private final NexusNode node;
     private final AtomicReference<String> fatal = new AtomicReference<>("");
 
-    /** {@code host:port} each. */
+    /** The node's addresses, each as {@code host:port}. */
     private record Addresses(String grpc, String http, String peer, String raft) {}
 
     /**
-     * Starts a cluster of one node and waits until it is ready. Throws IOException with the reason if it does not become
-     * so within a minute.
+     * Starts a one-node cluster and waits until it is ready.
      *
-     * @param data directory; may be missing or that of an earlier one
+     * @param data the data directory, which may be new or from an earlier run
+     * @throws IOException if the node is not ready within a minute
      */
     public EmbeddedNode(Path data) throws IOException {
         this("n1", data, freeAddresses(1).get(0), List.of());
@@ -55,10 +55,10 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     /**
-     * Starts a new cluster and waits until all of it is ready. Throws IOException with the reason if it does not become so
-     * within a minute.
+     * Starts a new cluster and waits until every node is ready.
      *
-     * @param dir each node has its data in a directory below
+     * @param dir the parent of the nodes' data directories
+     * @throws IOException if a node is not ready within a minute
      */
     public static List<EmbeddedNode> cluster(Path dir, int size) throws IOException {
         List<Addresses> addresses = freeAddresses(size);
@@ -91,12 +91,12 @@ public final class EmbeddedNode implements AutoCloseable {
         }
     }
 
-    /** {@code host:port} */
+    /** Returns the gRPC address as {@code host:port}. */
     public String grpc() {
         return addresses.grpc;
     }
 
-    /** {@code host:port} */
+    /** Returns the HTTP address as {@code host:port}. */
     public String http() {
         return addresses.http;
     }
@@ -132,7 +132,7 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     private static List<Addresses> freeAddresses(int nodes) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>(); // all at once, or two would be given the same
+        List<ServerSocket> sockets = new ArrayList<>(); // Kept open so that all ports differ.
         try {
             List<Addresses> addresses = new ArrayList<>();
             for (int i = 0; i < nodes; i++) {
@@ -160,7 +160,7 @@ public final class EmbeddedNode implements AutoCloseable {
                 throw new IOException(why);
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException("the node did not become ready");
+                throw new IOException("The node did not become ready within a minute.");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -17,15 +17,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Several nodes on this machine. One thread. */
+/** Manages a cluster of node processes on this machine. Not thread-safe. */
 public final class LocalCluster {
     private static final long POLL_NANOS = 100_000_000;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
     /**
-     * @param basePort node i takes the four ports from {@code basePort + 10 i}
-     * @param extra further environment of every node
+     * Configures the nodes without starting them.
+     *
+     * @param basePort node i, counted from 0, uses four ports starting at {@code basePort + 10 * i}
+     * @param extra additional environment variables for every node
      */
     public LocalCluster(int size, Path dir, int basePort, Path launcher, Map<String, String> extra) {
         List<Integer> peerPorts = new ArrayList<>();
@@ -38,7 +40,7 @@ public final class LocalCluster {
         }
     }
 
-    /** Nodes that are set up already. */
+    /** Wraps nodes that are already configured. */
     public LocalCluster(List<NodeProcess> nodes) {
         this.nodes.addAll(nodes);
     }
@@ -51,14 +53,14 @@ public final class LocalCluster {
         return nodes.stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no node " + name));
+                .orElseThrow(() -> new IllegalArgumentException("Unknown node: " + name));
     }
 
     public List<String> servers() {
         return nodes.stream().map(NodeProcess::grpcAddress).toList();
     }
 
-    /** Fails before anything is started if one of the ports is taken. */
+    /** Throws if one of the cluster's ports is in use. */
     public static void requireFreePorts(int size, int basePort) {
         for (int i = 0; i < size; i++) {
             for (int offset = 0; offset < 4; offset++) {
@@ -68,8 +70,8 @@ public final class LocalCluster {
                 } catch (IOException e) {
                     throw new CommandException(
                             ExitCode.REFUSED,
-                            "port " + port
-                                    + " on 127.0.0.1 is taken; stop what uses it, or choose others with --base-port");
+                            "Port " + port
+                                    + " on 127.0.0.1 is in use. Stop the process that uses it, or choose other ports with --base-port.");
                 }
             }
         }
@@ -79,7 +81,7 @@ public final class LocalCluster {
         nodes.forEach(NodeProcess::start);
     }
 
-    /** Waits until each running node says that it is ready; fails with the log's place if one ends or never is. */
+    /** Waits until every running node is ready. If one exits or times out, the exception names its log file. */
     public void awaitReady(Duration limit, Consumer<String> progress) {
         long deadline = System.nanoTime() + limit.toNanos();
         for (NodeProcess node : nodes) {
@@ -98,7 +100,7 @@ public final class LocalCluster {
         String last = "";
         while (System.nanoTime() < deadline) {
             if (!node.running()) {
-                throw new CommandException(ExitCode.FAILED, node.name() + " ended; see " + node.log());
+                throw new CommandException(ExitCode.FAILED, "Node " + node.name() + " has exited. See " + node.log());
             }
             try {
                 StatusResponse status = status(node);
@@ -107,13 +109,13 @@ public final class LocalCluster {
                 }
                 last = String.join("; ", status.getNotReadyBecauseList());
             } catch (CompletionException e) {
-                last = "it does not answer yet";
+                last = "it does not respond yet";
             }
             progress.accept(node.name() + ": " + last);
             LockSupport.parkNanos(POLL_NANOS);
         }
         throw new CommandException(
-                ExitCode.UNAVAILABLE, node.name() + " is not ready (" + last + "); see " + node.log());
+                ExitCode.UNAVAILABLE, "Node " + node.name() + " is not ready (" + last + "). See " + node.log());
     }
 
     public static StatusResponse status(NodeProcess node) {
@@ -122,7 +124,7 @@ public final class LocalCluster {
         }
     }
 
-    /** True when every running node has the same position and digest in every segment. */
+    /** Returns whether every running node has the same position and digest in every segment. */
     public boolean level() {
         List<List<String>> views = new ArrayList<>();
         for (NodeProcess node : nodes) {
@@ -144,7 +146,7 @@ public final class LocalCluster {
                 + segment.getDigest();
     }
 
-    /** Waits until all stores are equal. */
+    /** Waits until the replicas have converged, and returns false on timeout. */
     public boolean awaitLevel(Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         while (System.nanoTime() < deadline) {
@@ -156,7 +158,7 @@ public final class LocalCluster {
         return false;
     }
 
-    /** Orderly stop of all; true if none had to be killed. */
+    /** Stops all nodes gracefully, and returns false if one had to be killed. */
     public boolean stop() {
         nodes.forEach(NodeProcess::terminate);
         boolean orderly = true;

@@ -16,13 +16,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node as a process of its own, started by the launcher that people use. Its process id is kept in its directory,
- * so that a later command finds it again. One thread.
+ * Runs one node as a separate process through the regular launcher. The process id is stored in the node's directory,
+ * so that a later command can find the process. Not thread-safe.
  */
 public final class NodeProcess {
     private static final long STOP_SECONDS = 40;
     private static final String LOOPBACK = "127.0.0.1:";
-    /** Nodes that are started here share this machine, mostly three of them: below so many cores they compile quickly. */
+    /** Local nodes share the machine's cores. With fewer cores than this, they run without the C2 compiler. */
     private static final int CORES_FOR_ALL = 6;
 
     private static final String COMPILER = "NEXUS_COMPILER";
@@ -36,8 +36,10 @@ public final class NodeProcess {
     private @Nullable Process started;
 
     /**
-     * @param basePort of four ports in a row: gRPC, HTTP, peers, Raft
-     * @param peerPorts the peer ports of all nodes of the cluster, this one included
+     * Configures a node on loopback.
+     *
+     * @param basePort the first of four consecutive ports: gRPC, HTTP, peer and Raft
+     * @param peerPorts the peer ports of all nodes in the cluster, including this one
      */
     public NodeProcess(
             String name, Path dir, int basePort, List<Integer> peerPorts, Path launcher, Map<String, String> extra) {
@@ -51,9 +53,11 @@ public final class NodeProcess {
     }
 
     /**
-     * @param command starts the launcher; the process must become the node's
-     * @param environment the whole configuration of the node, as variables
-     * @param grpcAddress where clients reach it
+     * Configures a node with a custom command.
+     *
+     * @param command runs the launcher; it must exec, so that its process becomes the node
+     * @param environment the node's whole configuration, as environment variables
+     * @param grpcAddress the address that clients connect to
      */
     public NodeProcess(
             String name,
@@ -105,10 +109,11 @@ public final class NodeProcess {
         return httpAddress;
     }
 
-    /** Starts the process; does not wait until it serves. */
+    /** Starts the process without waiting for it to become ready. */
     public void start() {
         if (running()) {
-            throw new CommandException(ExitCode.REFUSED, name + " runs already, process " + pid().orElseThrow());
+            throw new CommandException(
+                    ExitCode.REFUSED, "Node " + name + " is already running as process " + pid().orElseThrow() + ".");
         }
         try {
             Files.createDirectories(dir);
@@ -129,11 +134,11 @@ public final class NodeProcess {
             started = process;
             Files.writeString(pidFile(), Long.toString(process.pid()));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot start " + name, e);
+            throw new UncheckedIOException("Cannot start node " + name, e);
         }
     }
 
-    /** The process that the pid file names, if it is still one of ours. */
+    /** Returns the process that the pid file names, if it is alive and still a Nexus node. */
     public Optional<ProcessHandle> handle() {
         return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(NodeProcess::isNexus);
     }
@@ -152,7 +157,7 @@ public final class NodeProcess {
         }
     }
 
-    /** SIGKILL, and waits until the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         handle().ifPresent(process -> {
             process.destroyForcibly();
@@ -160,7 +165,7 @@ public final class NodeProcess {
         });
     }
 
-    /** SIGTERM, and waits for the orderly stop; SIGKILL if it takes too long. */
+    /** Sends SIGTERM and waits for a graceful shutdown. On timeout, it sends SIGKILL and returns false. */
     public boolean stop() {
         Optional<ProcessHandle> process = handle();
         if (process.isEmpty()) {
@@ -174,7 +179,7 @@ public final class NodeProcess {
         return orderly;
     }
 
-    /** Of the process that this object started last; empty while it runs. */
+    /** Returns the exit code of the process that this object started last, or empty while it runs. */
     public OptionalInt exitCode() {
         Process process = started;
         return process == null || process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
@@ -189,23 +194,23 @@ public final class NodeProcess {
         return handle().map(process -> await(process, seconds)).orElse(true);
     }
 
-    /** SIGSTOP: the process stands still, its connections stay open. */
+    /** Sends SIGSTOP, which freezes the process and leaves its connections open. */
     public void pause() {
         signal("STOP");
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     public void resume() {
         signal("CONT");
     }
 
     private void signal(String signal) {
-        long pid = handle().orElseThrow(() -> new IllegalStateException(name + " does not run"))
+        long pid = handle().orElseThrow(() -> new IllegalStateException("Node " + name + " is not running."))
                 .pid();
         try {
             Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(pid)).start();
             if (kill.waitFor() != 0) {
-                throw new IllegalStateException("cannot send SIG" + signal + " to " + name);
+                throw new IllegalStateException("Cannot send SIG" + signal + " to node " + name);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -227,7 +232,7 @@ public final class NodeProcess {
         }
     }
 
-    /** A process id may have been given to a stranger since: never signal one that is not a node. */
+    /** Guards against signalling an unrelated process that has reused the process id. */
     private static boolean isNexus(ProcessHandle process) {
         return process.info().commandLine().map(line -> line.contains("nexus")).orElse(true);
     }

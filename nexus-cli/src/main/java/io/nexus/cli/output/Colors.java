@@ -1,8 +1,8 @@
 package io.nexus.cli.output;
 
-/** ANSI emphasis where the output is a terminal (and NO_COLOR is not set), plain text elsewhere. */
+/** Adds ANSI colours to text, or leaves the text unchanged if colours are off. */
 public record Colors(boolean on) {
-    /** Colours only for a person at a terminal; see no-color.org. */
+    /** Enables colours only on a terminal that supports them, and never if {@code NO_COLOR} is set. */
     public static Colors detect() {
         return new Colors(
                 System.console() != null && System.getenv("NO_COLOR") == null && !"dumb".equals(System.getenv("TERM")));

@@ -4,8 +4,8 @@ import java.io.PrintWriter;
 import java.util.function.LongSupplier;
 
 /**
- * A line that fills up: redrawn in place on a terminal; elsewhere nothing in the first second, then a line every ten
- * seconds and the last one. One thread.
+ * A progress bar that is redrawn in place on a terminal. Redirected output stays quiet for the first second, then gets
+ * one line every ten seconds and a final line. Not thread-safe.
  */
 public final class ProgressBar {
     private static final int WIDTH = 32;
@@ -35,6 +35,7 @@ public final class ProgressBar {
         this.dueNanos = startNanos + (terminal ? 0 : QUIET_NANOS);
     }
 
+    /** Reports progress, and draws the bar if an update is due. */
     public void at(long done, String note) {
         long now = nanoTime.getAsLong();
         boolean isDue = now - dueNanos >= 0;
@@ -49,13 +50,14 @@ public final class ProgressBar {
         }
     }
 
+    /** Prints the final line, unless output is redirected and the work took less than a second. */
     public void done(String note) {
         if (terminal || nanoTime.getAsLong() - startNanos >= QUIET_NANOS) {
             result(note);
         }
     }
 
-    /** The last line, with a note that is to be read however soon it is there. */
+    /** Prints the final line even if the work was quick. Use it when the note reports a result. */
     public void result(String note) {
         out.print(terminal ? "\r" + line(total, note) + "\u001b[K\n" : line(total, note) + System.lineSeparator());
         out.flush();

@@ -4,15 +4,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Segments on a circle, clockwise from the top, each with the letter of its owner. Plain text. */
+/** Draws the hash ring in plain text: one label per segment on a circle, clockwise from the top. */
 public final class RingPicture {
     private static final int RADIUS_MIN = 6;
-    /** A character is about so many times as high as wide. */
+    /** The approximate ratio of a character's height to its width. */
     private static final double ASPECT = 2.6;
 
     private RingPicture() {}
 
-    /** @param labels one for each segment, in the order of the ring; short */
+    /**
+     * Returns the lines of the drawing.
+     *
+     * @param labels a short label for each segment, in ring order
+     */
     public static List<String> draw(List<String> labels) {
         int radius = Math.max(RADIUS_MIN, labels.size() / 4 + 2);
         int widest = labels.stream().mapToInt(String::length).max().orElse(0);

@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Columns aligned by spaces; numbers to the right. */
+/** Prints columns that are aligned with spaces. Numeric columns are right-aligned. */
 public final class Table {
     private static final String GAP = "  ";
 

@@ -1,4 +1,4 @@
-/** How results look: tables for people, JSON for scripts, progress for waiting. One thread unless a class says more. */
+/** Output formats: tables, JSON and progress bars. The classes are not thread-safe unless they say so. */
 @NullMarked
 package io.nexus.cli.output;
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/** Everything of a list, page by page: each page is asked of whatever node answers, the next while one is handled. */
+/** Iterates over a paged list of allocations. Any node may serve each page, and the next page is prefetched. */
 public final class AllocationPages {
     private static final int PAGE = 1_000;
 
@@ -20,10 +20,10 @@ public final class AllocationPages {
     }
 
     /**
-     * Blocks until all pages are read, or enough of them.
+     * Visits the matching allocations. Blocks.
      *
-     * @param limit at most so many; 0: all
-     * @return the last page that was read, with its position and age
+     * @param limit the maximum number to visit, or 0 for all
+     * @return the last page that was read, which carries its position and staleness
      */
     public ListAllocationsResponse each(ListAllocationsRequest filter, long limit, Consumer<Allocation> visitor) {
         ListAllocationsRequest.Builder request =

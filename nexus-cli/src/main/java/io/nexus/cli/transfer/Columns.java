@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What is written of a pool and of an allocation: the fields of the API by their names, in the order of the API. */
+/** Defines the exported columns of pools and allocations: the API's fields, with their names and order. */
 public final class Columns {
-    /** What an allocation has from its pool or from the request. */
+    /** Allocation fields that come from the pool or the request, and are not exported. */
     private static final Set<String> DERIVED = Set.of("gateway", "dns", "space", "stored_subscriber_id");
 
     private Columns() {}
@@ -34,7 +34,9 @@ public final class Columns {
         return fields.stream().map(field -> FieldText.of(message, field)).toList();
     }
 
-    /** What is set, for a line of JSON: numbers and truths as such, everything else as text. */
+    /**
+     * Returns the set fields for a JSON line. Numbers, booleans and lists keep their type; other values become text.
+     */
     public static Map<String, Object> object(Message message, List<FieldDescriptor> fields) {
         Map<String, Object> object = new LinkedHashMap<>();
         for (FieldDescriptor field : fields) {

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Writes pools, reservations and allocations, one a line, for {@link ImportFile} to read. CSV has one kind of them. */
+/** Writes pools, reservations and allocations, one per line, for {@link ImportFile}. A CSV file holds only one kind. */
 public final class Export {
-    /** What the lines look like. */
+    /** The file format. */
     public enum Format {
         csv,
         jsonl
@@ -33,7 +33,7 @@ public final class Export {
         this.format = format;
     }
 
-    /** What a line is about. */
+    /** The kind of object on a line. */
     public enum Kind {
         POOL(Columns.ofPools()),
         ALLOCATION(Columns.ofAllocations()),
@@ -46,7 +46,7 @@ public final class Export {
         }
     }
 
-    /** The line of names; nothing for JSON lines. */
+    /** Writes the CSV header line. Does nothing for JSON lines. */
     public void head(Kind kind) {
         if (format == Format.csv) {
             out.println(CsvLine.of(Columns.names(kind.fields)));
@@ -65,7 +65,7 @@ public final class Export {
         write(Kind.RESERVATION, ReservedRow.of(poolId, reservation).request());
     }
 
-    /** Lines written, without that of names. */
+    /** Returns the number of lines written, excluding the header. */
     public long lines() {
         return lines;
     }
@@ -82,7 +82,7 @@ public final class Export {
         try {
             return JSON.writeValueAsString(tree);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write JSON", e);
+            throw new IllegalStateException("Cannot write JSON.", e);
         }
     }
 }

@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fields of a message as text in a cell, and back: enums without their prefix, times as RFC 3339, lists with semicolons
- * (one in a value has a backslash before it), maps as key=value. What is not set is empty.
+ * Converts protobuf fields to and from cell text. Enums lose their prefix, times use RFC 3339, lists are separated by
+ * semicolons (escaped with a backslash inside a value), and map entries are {@code key=value}. An unset field is empty.
  */
 final class FieldText {
     private static final Set<String> TIMES = Set.of("allocated_at", "expires_at", "last_renewed");
     private static final String SEPARATOR = ";";
-    /** RFC 3339, also with a space, without minutes of the offset, and without an offset. */
+    /** Parses RFC 3339, and also accepts an offset without minutes or no offset. */
     private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
             .parseCaseInsensitive()
             .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
@@ -36,8 +36,6 @@ final class FieldText {
             .toFormatter(Locale.ROOT);
 
     private FieldText() {}
-
-    /* --------------- to text --------------- */
 
     static String of(Message message, FieldDescriptor field) {
         Object value = message.getField(field);
@@ -103,7 +101,7 @@ final class FieldText {
         return field.getType() == FieldDescriptor.Type.UINT32;
     }
 
-    /** As in ALLOC_TYPE_, of the enum AllocType. */
+    /** Returns the prefix of an enum's constants, such as {@code ALLOC_TYPE_} for {@code AllocType}. */
     private static String prefix(FieldDescriptor field) {
         return field.getEnumType()
                         .getName()
@@ -111,12 +109,11 @@ final class FieldText {
                         .toUpperCase(Locale.ROOT) + "_";
     }
 
-    /* --------------- from text --------------- */
-
     /**
-     * Throws IllegalArgumentException that says what is wrong; an empty text sets nothing.
+     * Sets a field from its text. Empty text sets nothing.
      *
-     * @param zone of times that name none; null: they are refused
+     * @param zone the zone for times without an offset, or null to reject them
+     * @throws IllegalArgumentException if the text is invalid
      */
     static void put(Message.Builder to, FieldDescriptor field, String text, @Nullable ZoneId zone) {
         if (text.isEmpty()) {
@@ -144,7 +141,7 @@ final class FieldText {
         for (String part : split(text)) {
             int equals = part.indexOf('=');
             if (equals <= 0) {
-                throw new IllegalArgumentException("'" + part + "' is not key=value");
+                throw new IllegalArgumentException("'" + part + "' is not of the form key=value.");
             }
             pairs.put(part.substring(0, equals), part.substring(equals + 1));
         }
@@ -159,16 +156,16 @@ final class FieldText {
                 case INT -> isUnsigned(field) ? Integer.parseUnsignedInt(text) : Integer.parseInt(text);
                 case BOOLEAN -> truth(text);
                 case ENUM -> named(field, text);
-                default -> throw new IllegalArgumentException("cannot be given as text");
+                default -> throw new IllegalArgumentException("This field cannot be imported.");
             };
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a whole number", e);
+            throw new IllegalArgumentException("'" + text + "' is not a whole number.", e);
         }
     }
 
     private static boolean truth(String text) {
         if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
-            throw new IllegalArgumentException("'" + text + "' is neither true nor false");
+            throw new IllegalArgumentException("'" + text + "' is neither true nor false.");
         }
         return text.equalsIgnoreCase("true");
     }
@@ -178,7 +175,7 @@ final class FieldText {
         String full = name.startsWith(prefix(field)) ? name : prefix(field) + name;
         EnumValueDescriptor value = field.getEnumType().findValueByName(full);
         if (value == null) {
-            throw new IllegalArgumentException("'" + text + "' is none of "
+            throw new IllegalArgumentException("'" + text + "' is not one of: "
                     + field.getEnumType().getValues().stream()
                             .filter(known -> known.getNumber() != 0)
                             .map(known -> scalar(field, known))
@@ -187,7 +184,7 @@ final class FieldText {
         return value;
     }
 
-    /** RFC 3339, or seconds since 1970 as many tools write them; the next second after a fraction: no lease ends early. */
+    /** Parses RFC 3339 or Unix seconds. A fraction of a second rounds up, so that no lease ends early. */
     private static long seconds(String text, @Nullable ZoneId zone) {
         if (text.matches("[0-9]{1,12}")) {
             return Long.parseLong(text);
@@ -198,15 +195,15 @@ final class FieldText {
             return instant.plusNanos(999_999_999).getEpochSecond();
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not a time like 2026-03-01T10:00:00Z, nor seconds since 1970", e);
+                    "'" + text + "' is neither a time such as 2026-03-01T10:00:00Z nor Unix seconds.", e);
         }
     }
 
-    /** The later of the two where clocks were put back. */
+    /** Resolves a local time. If the end of daylight saving time makes it ambiguous, the later instant is used. */
     private static Instant instant(LocalDateTime local, String text, @Nullable ZoneId zone) {
         if (zone == null) {
             throw new IllegalArgumentException(
-                    "'" + text + "' does not say its time zone: name it with --zone, as in --zone Europe/Berlin");
+                    "'" + text + "' has no time zone. Set one with --zone, such as --zone Europe/Berlin.");
         }
         return local.atZone(zone).withLaterOffsetAtOverlap().toInstant();
     }

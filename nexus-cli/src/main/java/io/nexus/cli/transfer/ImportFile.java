@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.Export.Kind;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,13 +19,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of pools, reservations and allocations: what {@link Export} writes, or a CSV of another tool with a line of names. Everything
- * is read and looked at before anything is done: about 0.6 GB of memory for a million rows.
+ * Reads and validates an import file: the output of {@link Export}, or another tool's CSV with a header line. The whole
+ * file is held in memory before anything is applied, which takes about 0.6 GB for a million rows.
  */
 public final class ImportFile {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** What other tools call the columns; the first is that of FreeRADIUS' sqlippool. */
+    /** Maps the column names of other tools, such as FreeRADIUS's sqlippool, to Nexus fields. */
     private static final Map<String, String> ALIASES = Map.ofEntries(
             Map.entry("pool_name", "pool_id"),
             Map.entry("pool", "pool_id"),
@@ -54,13 +55,13 @@ public final class ImportFile {
     private long skipped;
 
     /**
-     * How to read it.
+     * The options for reading a file.
      *
-     * @param columns names of the file, by ours
-     * @param poolId of rows that name none; empty: every row names one
-     * @param skipsFree rows without a subscriber are free addresses, and no mistakes
-     * @param reserves a CSV with subscribers or clients says for whom addresses are reserved, not who has them
-     * @param zone of times that name none; null: they are mistakes
+     * @param columns the file's column name for each Nexus field
+     * @param poolId the pool for rows that name none, or empty if every row must name one
+     * @param skipsFree whether rows without a subscriber are skipped instead of rejected
+     * @param reserves whether CSV rows are reservations instead of allocations
+     * @param zone the zone for times without an offset, or null to reject them
      */
     public record Settings(
             Map<String, String> columns,
@@ -69,7 +70,7 @@ public final class ImportFile {
             boolean reserves,
             @Nullable ZoneId zone) {}
 
-    /** What is wrong with a line. */
+    /** A validation error in one line. */
     public record Problem(long line, String column, String what) {
         @Override
         public String toString() {
@@ -79,7 +80,11 @@ public final class ImportFile {
 
     private static final int PROBLEMS_KEPT = 1_000;
 
-    /** @param known pools of the cluster, by id */
+    /**
+     * Creates a reader for one file.
+     *
+     * @param known the cluster's pools by id
+     */
     public ImportFile(Settings settings, Map<String, PoolSpec> known) {
         this.settings = settings;
         this.rules = new RowRules(known, settings.zone);
@@ -97,7 +102,7 @@ public final class ImportFile {
         return new ReservationPlan(reserved);
     }
 
-    /** The first thousand. */
+    /** Returns the first thousand validation errors. */
     public List<Problem> problems() {
         return problems;
     }
@@ -106,12 +111,12 @@ public final class ImportFile {
         return problemCount;
     }
 
-    /** Lines without a subscriber. */
+    /** Returns the number of lines that were skipped for having no subscriber. */
     public long skipped() {
         return skipped;
     }
 
-    /** Once. */
+    /** Reads the file. Call this only once. */
     public void read(BufferedReader in) throws IOException {
         in.mark(1);
         int first = in.read();
@@ -143,14 +148,18 @@ public final class ImportFile {
                 problem(
                         1,
                         needed,
-                        "there is no such column; name it with --map " + needed + "=NAME. The file has: "
+                        "The column is missing. Name it with --map " + needed + "=NAME. The file has these columns: "
                                 + String.join(", ", head));
                 return;
             }
         }
         for (List<String> record = csv.next(); record != null; record = csv.next()) {
             if (record.size() != names.size()) {
-                problem(csv.line(), "", "has " + record.size() + " values, but there are " + names.size() + " columns");
+                problem(
+                        csv.line(),
+                        "",
+                        "The line has " + Plurals.count(record.size(), "value") + ", but the header has "
+                                + Plurals.count(names.size(), "column") + ".");
                 continue;
             }
             Map<String, String> cells = new LinkedHashMap<>();
@@ -181,7 +190,7 @@ public final class ImportFile {
         }
         String lower = plain.toLowerCase(Locale.ROOT).replace('-', '_');
         String ours = ALIASES.getOrDefault(lower, lower);
-        return settings.columns.containsKey(ours) ? "" : ours; // another column was named for it
+        return settings.columns.containsKey(ours) ? "" : ours; // --map assigns another column to this field.
     }
 
     private void readLines(BufferedReader in) throws IOException {
@@ -199,7 +208,7 @@ public final class ImportFile {
         try {
             tree = JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            problem(line, "", "is no JSON: " + e.getOriginalMessage());
+            problem(line, "", "The line is not valid JSON: " + e.getOriginalMessage());
             return;
         }
         Kind kind = tree.has("cidr") || (tree.has("range") && !tree.has("subscriber_id")) ? Kind.POOL : Kind.ALLOCATION;
@@ -212,7 +221,7 @@ public final class ImportFile {
             }
         }
         if (!body.isObject()) {
-            problem(line, "", "is none of {\"pool\": {...}}, {\"reservation\": {...}} and {\"allocation\": {...}}");
+            problem(line, "", "Expected {\"pool\": {...}}, {\"reservation\": {...}} or {\"allocation\": {...}}.");
             return;
         }
         Map<String, String> cells = new LinkedHashMap<>();
@@ -237,7 +246,7 @@ public final class ImportFile {
             if (kind == Kind.POOL) {
                 PoolSpec pool = rules.pool(cells);
                 if (pools.putIfAbsent(pool.getId(), pool) != null) {
-                    throw new RowRules.Wrong("id", "pool " + pool.getId() + " is in an earlier line already");
+                    throw new RowRules.Wrong("id", "Pool " + pool.getId() + " is already defined in an earlier line.");
                 }
             } else if (kind == Kind.RESERVATION) {
                 reserved.add(rules.reservation(line, cells));

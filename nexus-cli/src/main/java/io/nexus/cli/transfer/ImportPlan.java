@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
-/** Compares what a file asks for with what the cluster has: reads the pools that it names once, keeps none of it. */
+/** Compares the allocations in a file with the cluster. It streams each named pool once and retains none of it. */
 public final class ImportPlan {
     private final List<ImportRow> rows;
     private final Map<ImportRow.Unit, ImportRow> byUnit = new HashMap<>();
@@ -30,7 +30,7 @@ public final class ImportPlan {
         });
     }
 
-    /** Pools that rows name. */
+    /** Returns the ids of the pools that the rows name. */
     public Set<String> pools() {
         Set<String> pools = new TreeSet<>();
         rows.forEach(row -> pools.add(row.wanted().getPoolId()));
@@ -38,11 +38,11 @@ public final class ImportPlan {
     }
 
     /**
-     * Marks what is there already, what cannot be, and what has ended. Blocks.
+     * Marks rows as unchanged, conflicting or expired. Blocks.
      *
-     * @param existing pools of the cluster
-     * @param nowSeconds Unix time
-     * @param progress hears how many allocations of the cluster were read
+     * @param existing the ids of the cluster's pools
+     * @param nowSeconds the current Unix time
+     * @param progress receives the number of allocations read from the cluster
      */
     public void compare(NexusClient client, Set<String> existing, long nowSeconds, LongConsumer progress) {
         for (String pool : pools()) {
@@ -70,10 +70,10 @@ public final class ImportPlan {
             return;
         }
         if (there != null) {
-            there.conflicts("ADDRESS_TAKEN", "is held by " + held.getSubscriberId());
+            there.conflicts("ADDRESS_TAKEN", "the address is held by " + held.getSubscriberId());
         }
         if (his != null) {
-            his.conflicts("ADDRESS_TAKEN", "the subscriber holds " + held.getIp() + " in the pool");
+            his.conflicts("ADDRESS_TAKEN", "the subscriber already holds " + held.getIp() + " in the pool");
         }
     }
 

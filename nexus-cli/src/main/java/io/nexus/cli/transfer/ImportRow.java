@@ -5,23 +5,26 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
-/** An allocation that a file asks for, and what became of it. Changed by one thread, or by the answer to its request. */
+/**
+ * One allocation from an import file, and its outcome. The importing thread updates it, or the callback of its request
+ * does.
+ */
 public final class ImportRow {
-    /** What is known of a row. */
+    /** The outcome of a row so far. */
     public enum State {
-        /** Not in the cluster. */
+        /** The allocation is not in the cluster. */
         NEW,
-        /** The cluster has it already. */
+        /** The cluster already has the allocation. */
         UNCHANGED,
-        /** The cluster has something else in its place. */
+        /** The allocation conflicts with the cluster's state. */
         CONFLICTING,
-        /** Its time is over. */
+        /** The lease has expired. */
         ENDED,
-        /** Given by this run. */
+        /** This run created the allocation. */
         IMPORTED
     }
 
-    /** Whose and where a row is, in its pool. */
+    /** Identifies the holder of an allocation within its pool. */
     record Owner(String poolId, String subscriber, String duid, int iaid) {
         static Owner of(Allocation row) {
             return new Owner(row.getPoolId(), row.getSubscriberId(), row.getDuid(), row.getIaid());
@@ -39,7 +42,11 @@ public final class ImportRow {
     private volatile String reason = "";
     private volatile String detail = "";
 
-    /** @param ttlSeconds of the lease; 0: as {@code expires_at} or the pool says */
+    /**
+     * Creates a row in the state {@code NEW}.
+     *
+     * @param ttlSeconds the lease time, or 0 to use {@code expires_at} or the pool's default
+     */
     ImportRow(long line, Allocation wanted, Prefix prefix, long ttlSeconds) {
         this.line = line;
         this.wanted = wanted;
@@ -89,7 +96,10 @@ public final class ImportRow {
         detail = text;
     }
 
-    /** What the lease has left; 0: the pool's default, or for good; null: it has ended. */
+    /**
+     * Returns the remaining lease time in seconds, 0 for the pool's default or a permanent allocation, or null if
+     * expired.
+     */
     @Nullable
     Long ttl(long nowSeconds) {
         boolean isLease = wanted.getAllocType() != AllocType.ALLOC_TYPE_PERMANENT;

@@ -8,6 +8,7 @@ import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.Allocation;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.ImportRow.State;
 import java.time.InstantSource;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the cluster for each new row's own address, many at a time. Every row is given as a whole or not at all, and one
- * that was given is found unchanged by the next run: it may be interrupted anywhere and started again.
+ * Requests the address of each new row, with many requests in flight. Each row is applied atomically, and a later run
+ * finds it unchanged, so an import can be interrupted at any point and restarted.
  */
 public final class ImportRun {
     private final NexusClient client;
@@ -31,8 +32,10 @@ public final class ImportRun {
     private final AtomicReference<@Nullable NexusClientException> stopped = new AtomicReference<>();
 
     /**
-     * @param clock asked for each row, when it is its turn: a lease is given what it has left then
-     * @param underWayMax requests at one time
+     * Prepares an import.
+     *
+     * @param clock read just before each request, so that a lease gets the time it has left then
+     * @param underWayMax the maximum number of requests in flight
      */
     public ImportRun(NexusClient client, InstantSource clock, int underWayMax) {
         this.client = client;
@@ -42,9 +45,9 @@ public final class ImportRun {
     }
 
     /**
-     * Blocks until all are answered. Stops at the first that the cluster could not answer.
+     * Blocks until every request has completed. Stops at the first request that the cluster could not serve.
      *
-     * @param progress hears how many are done, on this thread
+     * @param progress receives the number of completed rows, on the calling thread
      */
     public void run(List<ImportRow> rows, LongConsumer progress) {
         try (NexusStream stream = client.stream()) {
@@ -54,8 +57,9 @@ public final class ImportRun {
         if (failure != null) {
             throw new CommandException(
                     ExitCode.of(failure),
-                    "stopped after " + done.get() + " rows: " + failure.getMessage()
-                            + "; what was given stays: run the same command again to go on");
+                    "The import stopped after " + Plurals.count(done.get(), "row") + ": " + failure.getMessage()
+                            + System.lineSeparator()
+                            + "Imported rows are kept. Run the same command again to continue.");
         }
     }
 
@@ -92,7 +96,7 @@ public final class ImportRun {
                 .setGatewayId(wanted.getGatewayId())
                 .setCircuitId(wanted.getCircuitId())
                 .build();
-        // The answer marks its row: nobody waits for a single one.
+        // The callback records the outcome in the row, so the future is not needed.
         var unused = stream.allocate(request).handle((answer, thrown) -> {
             try {
                 if (answer != null) {
@@ -116,7 +120,7 @@ public final class ImportRun {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (!(cause instanceof NexusClientException failure)) {
-            throw new IllegalStateException("the client failed", cause);
+            throw new IllegalStateException("The client failed unexpectedly.", cause);
         }
         switch (ExitCode.of(failure)) {
             case REFUSED, NOT_FOUND, USAGE -> {

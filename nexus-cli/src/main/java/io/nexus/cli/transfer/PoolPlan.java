@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a file says of pools, compared with those of the cluster. A pool that the file has as draining is open while its
- * allocations are entered, because a draining one gives nothing new. One that is there and open conflicts: somebody may have
- * opened it again since, or an import ended in between.
+ * Compares the pools in a file with the cluster, and applies the difference.
+ *
+ * <p>A draining pool makes no new allocations, so a pool that the file marks as draining is drained only after its
+ * allocations are imported. If such a pool exists and is not draining, that is a conflict: an operator may have
+ * reopened it, or an earlier import was interrupted.
  */
 public final class PoolPlan {
     private final List<PoolSpec> fresh = new ArrayList<>();
@@ -22,8 +24,10 @@ public final class PoolPlan {
     private final int asked;
 
     /**
-     * @param existing pools of the cluster, by id
-     * @param drain also those that are there and open, where the file says so
+     * Classifies the pools of the file.
+     *
+     * @param existing the cluster's pools by id
+     * @param drain whether to drain existing pools that the file marks as draining
      */
     public PoolPlan(Collection<PoolSpec> asked, Map<String, PoolSpec> existing, boolean drain) {
         this.asked = asked.size();
@@ -32,18 +36,18 @@ public final class PoolPlan {
             if (there == null) {
                 fresh.add(pool);
             } else if (!isAsAsked(withoutDraining(pool), there)) {
-                conflicts.add("pool " + pool.getId() + " is there with other terms and stays as it is");
+                conflicts.add("Pool " + pool.getId() + " exists with different settings and is left unchanged.");
             } else if (pool.getDraining() && !there.getDraining() && drain) {
                 drained.add(pool);
             } else if (pool.getDraining() && !there.getDraining()) {
-                conflicts.add(
-                        "pool " + pool.getId() + " drains in the file and is open here: somebody opened it since, or an"
-                                + " import was interrupted. It stays open; to drain it: --drain");
+                conflicts.add("Pool " + pool.getId()
+                        + " is draining in the file but not in the cluster: it was reopened, or an import was"
+                        + " interrupted. Add --drain to drain it.");
             }
         }
     }
 
-    /** Makes those that are not there. Blocks. */
+    /** Creates the missing pools. Blocks. */
     public void create(NexusClient client) {
         for (PoolSpec pool : fresh) {
             ReservationPlan.join(client.createPool(CreatePoolRequest.newBuilder()
@@ -52,7 +56,7 @@ public final class PoolPlan {
         }
     }
 
-    /** Last of all: nothing new can be entered afterwards. Blocks. */
+    /** Drains the pools that need it. Call this last, because a draining pool accepts no allocations. Blocks. */
     public void drain(NexusClient client) {
         List<PoolSpec> ready = new ArrayList<>(drained);
         fresh.stream().filter(PoolSpec::getDraining).forEach(ready::add);
@@ -64,7 +68,7 @@ public final class PoolPlan {
         }
     }
 
-    /** Not in the cluster. */
+    /** Returns the number of pools that are not in the cluster. */
     public int fresh() {
         return fresh.size();
     }
@@ -73,12 +77,12 @@ public final class PoolPlan {
         return asked - fresh.size() - drained.size() - conflicts.size();
     }
 
-    /** There and open, until this import drains them. */
+    /** Returns the number of existing pools that this import drains. */
     public int drained() {
         return drained.size();
     }
 
-    /** A line of text each. */
+    /** Returns one message for each conflict. */
     public List<String> conflicts() {
         return conflicts;
     }
@@ -87,7 +91,7 @@ public final class PoolPlan {
         return pool.toBuilder().clearDraining().build();
     }
 
-    /** True if everything that the file says of a pool is so already. */
+    /** Returns whether every field that the file sets has the same value in the existing pool. */
     static boolean isAsAsked(PoolSpec asked, PoolSpec existing) {
         for (Map.Entry<FieldDescriptor, Object> field : asked.getAllFields().entrySet()) {
             boolean isLength = field.getKey().getName().equals("prefix_length")

@@ -5,6 +5,7 @@ import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.ReserveResponse;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** What a file reserves, compared with what the cluster reserves, and entered. May be interrupted and run again. */
+/** Compares the reservations in a file with the cluster, and adds the new ones. It can be interrupted and run again. */
 public final class ReservationPlan {
     private static final int UNDER_WAY_MAX = 256;
 
@@ -27,7 +28,7 @@ public final class ReservationPlan {
         this.open = new ArrayList<>(wanted);
     }
 
-    /** Sets aside what is so already, and what somebody else has. Blocks. */
+    /** Removes the rows that are unchanged or that conflict with the cluster's reservations. Blocks. */
     public void compare(NexusClient client, Set<String> existing) {
         Set<String> pools = new TreeSet<>();
         open.forEach(row -> pools.add(row.unit().poolId()));
@@ -41,7 +42,7 @@ public final class ReservationPlan {
         compare(there);
     }
 
-    /** Lines of the file count for those that follow them. */
+    /** Compares each row with the given reservations and with the earlier rows of the file. */
     void compare(List<ReservedRow> there) {
         Map<ImportRow.Unit, ReservedRow> byUnit = new HashMap<>();
         Map<ReservedRow.Claim, ReservedRow> byClaim = new HashMap<>();
@@ -58,7 +59,7 @@ public final class ReservationPlan {
             } else if (sameUnit != null) {
                 conflict(row, "is reserved for " + sameUnit.claimant());
             } else if (sameClaim != null) {
-                conflict(row, "cannot be reserved: " + row.claimant() + " has " + sameClaim.address() + " already");
+                conflict(row, "cannot be reserved: " + row.claimant() + " already has " + sameClaim.address());
             } else {
                 byUnit.put(row.unit(), row);
                 byClaim.put(row.claim(), row);
@@ -74,7 +75,9 @@ public final class ReservationPlan {
                 + row.unit().poolId() + " " + why);
     }
 
-    /** Enters what is new. Blocks. Stops where the cluster cannot answer; what was entered stays. */
+    /**
+     * Adds the new reservations. Blocks. If the cluster cannot serve a request, it stops and keeps what it has added.
+     */
     public void apply(NexusClient client) {
         for (int from = 0; from < open.size(); from += UNDER_WAY_MAX) {
             List<ReservedRow> rows = open.subList(from, Math.min(open.size(), from + UNDER_WAY_MAX));
@@ -101,8 +104,9 @@ public final class ReservationPlan {
                 default ->
                     throw new CommandException(
                             ExitCode.of(e),
-                            "stopped after " + entered + " reservations: " + e.getMessage()
-                                    + "; what was entered stays: run the same command again to go on");
+                            "The import stopped after " + Plurals.count(entered, "reservation") + ": " + e.getMessage()
+                                    + System.lineSeparator()
+                                    + "Imported reservations are kept. Run the same command again to continue.");
             }
         }
     }
@@ -116,7 +120,7 @@ public final class ReservationPlan {
         }
     }
 
-    /** Not in the cluster; after {@link #apply} those that were entered. */
+    /** Returns the number of new reservations; after {@link #apply}, the number that were added. */
     public long fresh() {
         return open.size() + entered;
     }
@@ -125,7 +129,7 @@ public final class ReservationPlan {
         return unchanged;
     }
 
-    /** A line of text each. */
+    /** Returns one message for each conflict. */
     public List<String> conflicts() {
         return conflicts;
     }

@@ -10,14 +10,14 @@ import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Parsed;
 import java.util.HexFormat;
 
-/** An address that is reserved, as a file and the cluster say it. */
+/** A reservation from an import file or from the cluster, in a form that can be compared. */
 record ReservedRow(long line, ImportRow.Unit unit, Claimant claimant) {
     private static final HexFormat OCTETS = HexFormat.ofDelimiter(":");
 
-    /** Who wants an address of a pool. */
+    /** Identifies a claimant within a pool. */
     record Claim(String poolId, Claimant claimant) {}
 
-    /** Of the cluster. */
+    /** Converts a reservation of the cluster. Its line number is 0. */
     static ReservedRow of(String poolId, Reservation there) {
         Claimant.Kind kind = Claimant.Kind.valueOf(there.getKind());
         String name = there.getName();
@@ -30,13 +30,18 @@ record ReservedRow(long line, ImportRow.Unit unit, Claimant claimant) {
                 new Claimant(kind, kind == Claimant.Kind.MAC ? name.replace(":", "") : name));
     }
 
-    /** Throws {@link RowRules.Wrong} unless the request says for whom in exactly one way. */
+    /**
+     * Returns the claimant of a request.
+     *
+     * @throws RowRules.Wrong unless exactly one of subscriber id, MAC address and DUID is set and valid
+     */
     static Claimant claimant(ReserveRequest.Builder asked) {
         int ways = (asked.getSubscriberId().isEmpty() ? 0 : 1)
                 + (asked.getMac().isEmpty() ? 0 : 1)
                 + (asked.getDuid().isEmpty() ? 0 : 1);
         if (ways != 1) {
-            throw new RowRules.Wrong("subscriber_id", "give one of subscriber_id, mac and duid: it says for whom");
+            throw new RowRules.Wrong(
+                    "subscriber_id", "A reservation needs exactly one of subscriber_id, mac and duid.");
         }
         if (!asked.getMac().isEmpty()) {
             return Claimant.mac(octets("mac", Macs.parse(asked.getMac())));
@@ -69,7 +74,7 @@ record ReservedRow(long line, ImportRow.Unit unit, Claimant claimant) {
         };
     }
 
-    /** In a pool it has one address. */
+    /** Returns the claim. A claimant can have only one reservation in a pool. */
     Claim claim() {
         return new Claim(unit.poolId(), claimant);
     }

@@ -33,14 +33,17 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** From the cells of a line to a pool or an allocation, with everything checked that can be without the cluster. */
+/**
+ * Parses the cells of a line into a pool, reservation or allocation, with every check that needs no call to the
+ * cluster.
+ */
 final class RowRules {
     private static final String TTL = "ttl_seconds";
     private static final String END = "expires_at";
-    /** How PostgreSQL writes the end of what does not end. */
+    /** PostgreSQL's notation for a time that never comes. */
     private static final String NEVER = "infinity";
 
-    /** Told by an export, but not for an import to say. */
+    /** Columns that an export writes but an import cannot set. */
     private static final Set<String> IGNORED = Set.of("generation", "allocated_at", "last_renewed", "state", "dns");
 
     private final Map<String, PoolSpec> pools;
@@ -50,7 +53,7 @@ final class RowRules {
     private final Map<ImportRow.Unit, ImportRow> byUnit = new HashMap<>();
     private final Map<ImportRow.Owner, ImportRow> byOwner = new HashMap<>();
 
-    /** A cell that cannot be right. */
+    /** Reports an invalid cell. */
     static final class Wrong extends RuntimeException {
         private final String column;
 
@@ -65,8 +68,10 @@ final class RowRules {
     }
 
     /**
-     * @param known pools of the cluster
-     * @param zone of times that name none; null: they are wrong
+     * Creates a parser for one file.
+     *
+     * @param known the cluster's pools by id
+     * @param zone the zone for times without an offset, or null to reject them
      */
     RowRules(Map<String, PoolSpec> known, @Nullable ZoneId zone) {
         this.pools = new HashMap<>(known);
@@ -83,7 +88,7 @@ final class RowRules {
         return spec;
     }
 
-    /** Null where an earlier line asks for the same. */
+    /** Parses an allocation. Returns null if it duplicates an earlier line. */
     @Nullable
     ImportRow row(long line, Map<String, String> cells) {
         Allocation.Builder row = Allocation.newBuilder();
@@ -99,21 +104,22 @@ final class RowRules {
         Prefix prefix = prefix(row);
         row.clearIp().clearPrefixLength();
         ImportRow wanted = new ImportRow(line, row.build(), prefix, ttl(row, cells.getOrDefault(TTL, "")));
-        if (wanted.ttl(nowSeconds) == null) { // its last owner may have another address in another line
+        if (wanted.ttl(nowSeconds) == null) { // Its last holder may have another address in another line.
             wanted.become(ImportRow.State.ENDED);
             return wanted;
         }
         if (isRepetition(wanted)) {
             return null;
         }
-        AddressPlan plan = plan(Objects.requireNonNull(pools.get(row.getPoolId()), "found before"));
-        if (plan.isWithheld(plan.unit(prefix).orElseThrow())) { // who had it when it was excluded may have it still
-            wanted.conflicts("NOT_ALLOCATABLE", "is kept out of the pool: network, broadcast, gateway or excluded");
+        AddressPlan plan = plan(Objects.requireNonNull(pools.get(row.getPoolId()), "prefix() has checked the pool"));
+        if (plan.isWithheld(plan.unit(prefix).orElseThrow())) { // A holder from before the exclusion may still have it.
+            wanted.conflicts(
+                    "NOT_ALLOCATABLE", "the address is a network, broadcast, default gateway or excluded address");
         }
         return wanted;
     }
 
-    /** For whom a line reserves what. */
+    /** Parses a reservation. */
     ReservedRow reservation(long line, Map<String, String> cells) {
         ReserveRequest.Builder asked = ReserveRequest.newBuilder();
         fill(asked, cells);
@@ -122,7 +128,7 @@ final class RowRules {
         return new ReservedRow(line, new ImportRow.Unit(asked.getPoolId(), prefix(place)), ReservedRow.claimant(asked));
     }
 
-    /** No more rows: what was kept to compare them with is not needed any more. */
+    /** Frees the indexes for duplicate detection after the last row. */
     void forget() {
         byUnit.clear();
         byOwner.clear();
@@ -153,19 +159,20 @@ final class RowRules {
         return text.isEmpty() ? "" : Macs.format(value("mac", Macs.parse(text)));
     }
 
-    /** In the notation that the cluster returns, so that rows can be compared with its allocations. */
+    /** Returns the DUID in the cluster's notation, so that rows can be compared with its allocations. */
     private static String duid(String text) {
         return text.isEmpty() ? "" : HexFormat.of().formatHex(value("duid", Duids.parse(text)));
     }
 
     private static long ttl(Allocation.Builder row, String text) {
         if (!text.matches("[0-9]{0,9}")) {
-            throw new Wrong(TTL, "'" + text + "' is not a number of seconds");
+            throw new Wrong(TTL, "'" + text + "' is not a number of seconds.");
         }
         long seconds = text.isEmpty() ? 0 : Long.parseLong(text);
         boolean isPermanent = row.getAllocType() == AllocType.ALLOC_TYPE_PERMANENT;
         if (isPermanent && (seconds > 0 || row.getExpiresAt() > 0)) {
-            throw new Wrong(seconds > 0 ? TTL : END, "a permanent allocation does not end: leave one of the two out");
+            throw new Wrong(
+                    seconds > 0 ? TTL : END, "A permanent allocation cannot have an expiry. Remove one of the two.");
         }
         return seconds;
     }
@@ -173,10 +180,11 @@ final class RowRules {
     private Prefix prefix(Allocation.Builder row) {
         PoolSpec pool = pools.get(row.getPoolId());
         if (row.getPoolId().isEmpty()) {
-            throw new Wrong("pool_id", "is missing; name one for all rows with --pool");
+            throw new Wrong("pool_id", "The pool is missing. Set one for all rows with --pool.");
         }
         if (pool == null) {
-            throw new Wrong("pool_id", "there is no pool " + row.getPoolId() + ", nor is it in an earlier line");
+            throw new Wrong(
+                    "pool_id", "There is no pool " + row.getPoolId() + " in the cluster or in an earlier line.");
         }
         AddressPlan plan = plan(pool);
         Prefix given = value("ip", AddressText.parseAddressOrPrefix(row.getIp()));
@@ -184,7 +192,7 @@ final class RowRules {
         boolean isBare = row.getIp().indexOf('/') < 0;
         int told = isBare ? row.getPrefixLength() : given.length();
         if (told != 0 && told != length) {
-            throw new Wrong("ip", row.getIp() + " is a /" + told + ", but the pool hands out /" + length);
+            throw new Wrong("ip", row.getIp() + " is a /" + told + ", but the pool allocates /" + length + ".");
         }
         Prefix unit = Prefix.masked(given.family(), given.hi(), given.lo(), Math.min(length, given.length()));
         OptionalLong number = plan.unit(unit);
@@ -192,7 +200,7 @@ final class RowRules {
             throw new Wrong(
                     "ip",
                     row.getIp() + " is not a /" + length + " of "
-                            + (pool.getRange().isEmpty() ? pool.getCidr() : pool.getRange()));
+                            + (pool.getRange().isEmpty() ? pool.getCidr() : pool.getRange()) + ".");
         }
         return unit;
     }
@@ -200,7 +208,7 @@ final class RowRules {
     private boolean isRepetition(ImportRow row) {
         ImportRow sameUnit = byUnit.putIfAbsent(row.unit(), row);
         if (sameUnit != null && !sameUnit.owner().equals(row.owner())) {
-            throw new Wrong("ip", row.address() + " is in line " + sameUnit.line() + " for another subscriber");
+            throw new Wrong("ip", row.address() + " is in line " + sameUnit.line() + " for another subscriber.");
         }
         if (sameUnit != null) {
             return true;
@@ -211,12 +219,10 @@ final class RowRules {
             throw new Wrong(
                     "subscriber_id",
                     row.owner().subscriber() + " is in line " + sameOwner.line() + " with " + sameOwner.address()
-                            + ", and has one address in a pool (another duid or iaid makes another)");
+                            + ". A subscriber can have only one address per pool for each duid and iaid.");
         }
         return false;
     }
-
-    /* --------------- pools --------------- */
 
     private AddressPlan plan(PoolSpec pool) {
         AddressPlan known = plans.get(pool.getId());
@@ -248,7 +254,7 @@ final class RowRules {
                 ? range.coveringPrefix()
                 : value("cidr", AddressText.parsePrefix(pool.getCidr()));
         if (range != null && !range.isInside(cidr)) {
-            throw new Wrong("cidr", cidr + " does not contain the range " + pool.getRange());
+            throw new Wrong("cidr", cidr + " does not contain the range " + pool.getRange() + ".");
         }
         int length = cidr.family() == Family.IPV4 || range != null
                 ? PoolRange.unitLength(cidr.family(), pool.getPrefixLength())
@@ -276,7 +282,7 @@ final class RowRules {
         return parsed.get();
     }
 
-    /** Throws {@link Wrong} if there is a problem. */
+    /** Throws {@link Wrong} if the problem is not null. */
     static void reject(String column, @Nullable String problem) {
         if (problem != null) {
             throw new Wrong(column, problem);

@@ -9,18 +9,22 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.function.Consumer;
 
-/** A file that is there as a whole or as it was before: written beside its place and moved there at the end. */
+/** Replaces a file atomically: it writes a temporary sibling and renames that over the target. */
 public final class WholeFile {
     private WholeFile() {}
 
-    /** @param content writes it; what it throws leaves the old file in place */
+    /**
+     * Writes the file.
+     *
+     * @param content writes the content; if it throws, the old file stays in place
+     */
     public static void write(Path path, Consumer<PrintWriter> content) throws IOException {
         Path beside = path.resolveSibling(path.getFileName() + ".part");
         try {
             try (PrintWriter out = new PrintWriter(Files.newBufferedWriter(beside, StandardCharsets.UTF_8))) {
                 content.accept(out);
                 if (out.checkError()) {
-                    throw new IOException("cannot write " + beside + ": is the disk full?");
+                    throw new IOException("Cannot write " + beside + ". The disk may be full.");
                 }
             }
             Files.move(beside, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);

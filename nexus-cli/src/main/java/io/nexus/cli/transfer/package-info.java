@@ -1,6 +1,6 @@
 /**
- * Moves pools and allocations out of a cluster and into one, as CSV or JSON lines. One thread, but for answers of the
- * cluster, which come on the client's threads.
+ * Exports and imports pools, reservations and allocations as CSV or JSON lines. The classes run on one thread, except
+ * for response callbacks, which run on the client's threads.
  */
 @NullMarked
 package io.nexus.cli.transfer;

@@ -224,7 +224,7 @@ class BackupRestoreTest {
             assertThat(conflicts)
                     .extracting(RestoreConflict::getSubscriberId, RestoreConflict::getWhy)
                     .containsExactly(
-                            tuple("", "is there with other settings, which stay"),
+                            tuple("", "the pool exists with different settings, which are kept"),
                             tuple("walter", "the pool has no such address now"));
             String ip = target.allocate("homes", "anna", 0);
             assertThat(target.whoHad(ip).getKnownFromMs()).isEqualTo(knownFrom);

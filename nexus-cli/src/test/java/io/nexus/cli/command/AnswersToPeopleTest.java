@@ -125,7 +125,7 @@ final class AnswersToPeopleTest {
         for (String form : List.of("--csv", "--reservations-csv", "--output=table")) {
             assertThat(run(ExitCode.OK, "whohad", "10.0.0.9", "--at", "2001-01-01T00:00Z", form))
                     .as(form)
-                    .contains("answered by n1,", "who had it then is not known");
+                    .contains("answered by n1,", "earlier holders are not known");
             assertThat(run(ExitCode.NOT_FOUND, "whohad", "10.0.0.9", "--at", "2999-01-01T00:00Z", form))
                     .as(form)
                     .contains("answered by n1,")
@@ -144,7 +144,7 @@ final class AnswersToPeopleTest {
                         "nexus pool delete homes");
         run(ExitCode.OK, "pool", "update", "homes", "--drain");
         assertThat(run(ExitCode.REFUSED, "pool", "delete", "homes"))
-                .contains("it drains", "nexus allocations --pool homes")
+                .contains("The pool is draining", "nexus allocations --pool homes")
                 .doesNotContain("--drain");
     }
 

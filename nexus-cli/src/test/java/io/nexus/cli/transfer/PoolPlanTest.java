@@ -35,7 +35,7 @@ class PoolPlanTest {
     void pool_thatIsOpenAndDrainsInTheFile_conflicts_unlessItIsAskedFor() {
         PoolSpec draining = THERE.toBuilder().setDraining(true).build();
         PoolPlan plan = plan(draining.toBuilder(), THERE);
-        assertThat(plan.conflicts()).singleElement().asString().contains("pool p", "--drain");
+        assertThat(plan.conflicts()).singleElement().asString().contains("Pool p", "--drain");
         assertThat(plan.drained()).isZero();
 
         PoolPlan asked = new PoolPlan(List.of(draining), Map.of("p", THERE), true);

@@ -17,7 +17,16 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "allocate",
-        description = "Give a subscriber an address or prefix of a pool. Repeating it gives the same one.")
+        description = {
+            "Allocate an address or prefix to a subscriber.",
+            "Repeating the command returns the same allocation."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  nexus allocate jane --pool homes --ttl 3600",
+            "  nexus allocate jane --pool homes6 --duid 000300013c846a12878e --iaid 1"
+        })
+/** Implements {@code nexus allocate}, which allocates or offers an address. */
 public final class AllocateCommand implements Callable<Integer> {
     enum Type {
         session,
@@ -28,33 +37,33 @@ public final class AllocateCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "SUBSCRIBER", description = "subscriber id, for example a MAC or a circuit id")
+    @Parameters(paramLabel = "SUBSCRIBER", description = "Subscriber id, such as a MAC address or circuit id.")
     String subscriber = "";
 
     @Option(
             names = {"-p", "--pool"},
             required = true,
             paramLabel = "POOL",
-            description = "pool id")
+            description = "Id of a pool or pool group.")
     String pool = "";
 
-    @Option(names = "--ip", paramLabel = "ADDRESS", description = "ask for this address or prefix")
+    @Option(names = "--ip", paramLabel = "ADDRESS", description = "Request this address or prefix.")
     String ip = "";
 
     @Option(
             names = "--length",
             paramLabel = "BITS",
-            description = "of a group's pools those that hand out this length first")
+            description = "In a pool group, prefer pools with this prefix length.")
     int length;
 
     @Option(names = "--ttl", paramLabel = "SECONDS", description = "lease time; default: the pool's")
     long ttlSeconds;
 
-    @Option(names = "--type", paramLabel = "TYPE", description = "${COMPLETION-CANDIDATES}")
+    @Option(names = "--type", paramLabel = "TYPE", description = "Allocation type: ${COMPLETION-CANDIDATES}.")
     @Nullable
     Type type;
 
-    @Option(names = "--mac", paramLabel = "MAC", description = "hardware address, recorded with the allocation")
+    @Option(names = "--mac", paramLabel = "MAC", description = "MAC address, stored with the allocation.")
     String mac = "";
 
     @Option(names = "--duid", paramLabel = "HEX", description = "DHCPv6 client id")
@@ -71,7 +80,8 @@ public final class AllocateCommand implements Callable<Integer> {
 
     @Option(
             names = "--offer",
-            description = "only offer it: it ends by itself unless confirmed; --ttl is how long the offer stands")
+            description =
+                    "Make an offer, which expires unless it is confirmed. --ttl then sets the lifetime of the offer.")
     boolean offer;
 
     @Option(names = "--request-id", paramLabel = "ID", description = "name of this request, to repeat it safely")
@@ -100,7 +110,7 @@ public final class AllocateCommand implements Callable<Integer> {
             server.show(response);
         } else {
             server.show(Texts.allocations(List.of(response.getAllocation())));
-            server.print((response.getCreated() ? given() : "held already") + ", token " + response.getToken());
+            server.print((response.getCreated() ? given() : "already allocated") + ", token " + response.getToken());
         }
         return 0;
     }

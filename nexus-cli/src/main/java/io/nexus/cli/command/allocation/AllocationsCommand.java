@@ -8,6 +8,7 @@ import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.transfer.AllocationPages;
@@ -25,18 +26,23 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "allocations",
         description = {
-            "List allocations by pool, gateway or circuit, or those that end soon. Any node answers, from its own store.",
-            "Read page by page: what is there from the first page to the last is listed exactly once."
+            "List allocations by pool, BNG, circuit or expiry.",
+            "Any node answers from its own replicas. An allocation that exists throughout the listing"
+                    + " appears exactly once."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus allocations --pool homes --expiring 12h", "  nexus allocations --gateway bng-1 --output csv"
         })
+/** Implements {@code nexus allocations}, which lists allocations page by page. */
 public final class AllocationsCommand implements Callable<Integer> {
-    /** How the list is shown. */
+    /** The output format. */
     enum Format {
         table,
         json,
         csv
     }
 
-    /** A table is aligned, so it is kept until it is printed. */
+    /** The default limit for a table, which is held in memory to align its columns. */
     private static final int TABLE_ROWS = 1_000;
 
     @Mixin
@@ -45,34 +51,34 @@ public final class AllocationsCommand implements Callable<Integer> {
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
-            description = "only of this pool")
+            description = "List only this pool.")
     String pool = "";
 
-    @Option(names = "--gateway", paramLabel = "GATEWAY", description = "only through this gateway")
+    @Option(names = "--gateway", paramLabel = "GATEWAY", description = "List only allocations of this BNG.")
     String gateway = "";
 
-    @Option(names = "--circuit", paramLabel = "CIRCUIT", description = "only on this circuit")
+    @Option(names = "--circuit", paramLabel = "CIRCUIT", description = "List only allocations on this circuit.")
     String circuit = "";
 
     @Option(
             names = "--expiring",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "only what ends within this time unless it is renewed: 90s, 30m, 12h, 7d")
+            description = "List only leases that expire within this time, such as 90s, 30m, 12h or 7d.")
     long expiringSeconds;
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             defaultValue = "0",
-            description = "at most so many. Default: 1000 for a table, else all")
+            description = "Maximum number of allocations. Default: 1000 for a table, otherwise all.")
     long limit;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table for people, json (an object a line) or csv for scripts. Default: ${DEFAULT-VALUE}")
+            description = "Output format: table, json (one object per line) or csv. Default: ${DEFAULT-VALUE}.")
     Format output = Format.table;
 
     @Mixin
@@ -85,7 +91,7 @@ public final class AllocationsCommand implements Callable<Integer> {
         public Long convert(String value) {
             Matcher matcher = TEXT.matcher(value);
             if (!matcher.matches()) {
-                throw new TypeConversionException("'" + value + "' is not a time like 90s, 30m, 12h or 7d");
+                throw new TypeConversionException("'" + value + "' is not a duration such as 90s, 30m, 12h or 7d.");
             }
             long unit = switch (matcher.group(2)) {
                 case "m" -> 60;
@@ -133,7 +139,8 @@ public final class AllocationsCommand implements Callable<Integer> {
         cluster.show(table);
         cluster.print(Texts.freshness(NodeNames.ask(client).of(last.getAnsweredBy()), last.getAsOfList()));
         if (rows[0] == max && !last.getNextPageToken().isEmpty()) {
-            cluster.print("these are the first " + max + ": more with --limit, all with --output csv");
+            cluster.print("The list stops after " + Plurals.count(max, "allocation")
+                    + ". Raise --limit, or list all with --output csv.");
         }
     }
 

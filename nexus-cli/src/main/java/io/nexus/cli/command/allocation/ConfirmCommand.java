@@ -15,28 +15,36 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "confirm", description = "Make an offer an allocation.")
+/** Implements {@code nexus confirm}, which turns an offer into an allocation. */
+@Command(
+        name = "confirm",
+        description = {
+            "Turn an offer into an allocation.",
+            "If --gateway or --circuit is omitted, it keeps its stored value."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus confirm jane --pool homes --ttl 3600"})
 public final class ConfirmCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "SUBSCRIBER", description = "subscriber id")
+    @Parameters(paramLabel = "SUBSCRIBER", description = "Subscriber id.")
     String subscriber = "";
 
     @Option(
             names = {"-p", "--pool"},
             required = true,
             paramLabel = "POOL",
-            description = "pool id")
+            description = "Id of a pool or pool group.")
     String pool = "";
 
-    @Option(names = "--ip", paramLabel = "ADDRESS", description = "only if this is what was offered")
+    @Option(names = "--ip", paramLabel = "ADDRESS", description = "Confirm only if this is the offered address.")
     String ip = "";
 
     @Option(names = "--ttl", paramLabel = "SECONDS", description = "lease time; default: the pool's")
     long ttlSeconds;
 
-    @Option(names = "--type", paramLabel = "TYPE", description = "${COMPLETION-CANDIDATES}")
+    @Option(names = "--type", paramLabel = "TYPE", description = "Allocation type: ${COMPLETION-CANDIDATES}.")
     AllocateCommand.@Nullable Type type;
 
     @Option(names = "--duid", paramLabel = "HEX", description = "DHCPv6 client id")

@@ -21,49 +21,66 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = {
-            "Why an address is as it is, or what a subscriber has and may come back to.",
-            "Any node answers. What looks like an IP address is one.",
-            "With --pool: what the subscriber would be given there now, by the word of the pool's owner, or why nothing."
-        })
+            "Explain the state of an address or a subscriber.",
+            "For a subscriber, it lists allocations, addresses on hold and reservations. An argument"
+                    + " that looks like an IP address is treated as one. Any node answers.",
+            "With --pool, the pool's leader makes a dry run: it reports what the subscriber would get"
+                    + " now, or why the request would fail."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus explain 100.64.0.2", "  nexus explain jane --pool homes"})
+/** Implements {@code nexus explain}, which describes an address or subscriber, or dry-runs an allocation. */
 public final class ExplainCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "SUBSCRIBER|ADDRESS", description = "subscriber id, IPv4 or IPv6 address")
+    @Parameters(paramLabel = "SUBSCRIBER|ADDRESS", description = "Subscriber id, or IPv4 or IPv6 address.")
     String subject = "";
 
-    @Option(names = "--space", paramLabel = "SPACE", description = "address space (by address). Default: default")
+    @Option(
+            names = "--space",
+            paramLabel = "SPACE",
+            description = "Address space (VRF) of the address. Default: default.")
     String space = "";
 
-    @Option(names = "--by-subscriber", description = "the argument is a subscriber id even if it looks like an address")
+    @Option(
+            names = "--by-subscriber",
+            description = "Treat the argument as a subscriber id even if it looks like an address.")
     boolean bySubscriber;
 
     @ArgGroup(exclusive = false)
     @Nullable
     Wish wish;
 
-    /** An allocate that is only thought of. */
+    /** The options that describe the allocate request of a dry run. */
     static final class Wish {
         @Option(
                 names = {"-p", "--pool"},
                 required = true,
                 paramLabel = "POOL",
-                description = "id of a pool or group: would the subscriber be given something there now?")
+                description = "Dry-run an allocation in this pool or pool group.")
         String pool = "";
 
-        @Option(names = "--ip", paramLabel = "ADDRESS", description = "exactly this address or prefix")
+        @Option(names = "--ip", paramLabel = "ADDRESS", description = "Request this address or prefix.")
         String ip = "";
 
-        @Option(names = "--length", paramLabel = "BITS", description = "of a group's pools those of this length first")
+        @Option(
+                names = "--length",
+                paramLabel = "BITS",
+                description = "In a pool group, prefer pools with this prefix length.")
         int length;
 
-        @Option(names = "--mac", paramLabel = "MAC", description = "hardware address")
+        @Option(names = "--mac", paramLabel = "MAC", description = "MAC address.")
         String mac = "";
 
-        @Option(names = "--duid", paramLabel = "HEX", description = "DHCPv6 client id")
+        @Option(names = "--duid", paramLabel = "HEX", description = "DHCPv6 client id (DUID).")
         String duid = "";
 
-        @Option(names = "--iaid", paramLabel = "N", converter = Iaid.class, description = "DHCPv6 identity association")
+        @Option(
+                names = "--iaid",
+                paramLabel = "N",
+                converter = Iaid.class,
+                description = "DHCPv6 identity association id.")
         int iaid;
 
         ExplainRequest of(String subscriber) {
@@ -94,8 +111,8 @@ public final class ExplainCommand implements Callable<Integer> {
         } else if (response.getUnitsCount() == 0) {
             server.print(
                     isAddress
-                            ? "no pool of this address space has " + subject
-                            : subject + " has nothing, no right to anything it had, and nothing reserved");
+                            ? "No pool in this address space contains " + subject + "."
+                            : "Subscriber " + subject + " has no allocation, address on hold or reservation.");
         } else {
             server.show(table(response));
         }

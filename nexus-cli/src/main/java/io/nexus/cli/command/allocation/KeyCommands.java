@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that read the key space of a node. */
+/** Implements {@code nexus get} and {@code nexus list}, which read a node's key space. */
 public final class KeyCommands {
     private static final int PAGE = 1_000;
 
@@ -28,14 +28,17 @@ public final class KeyCommands {
     @Command(
             name = "get",
             description = {
-                "One key of a node's store: /nexus/pools/homes/config.",
-                "In an element of a path write / as %%2F and %% as %%25; colons stay. See also: nexus list"
-            })
+                "Show the value of one key.",
+                "Within a path element, write / as %%2F and %% as %%25. Colons need no escaping. Use `nexus"
+                        + " list` to find keys."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus get /nexus/pools/homes/config"})
     public static final class Get implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
 
-        @Parameters(paramLabel = "KEY", description = "a key that nexus list shows without a slash at the end")
+        @Parameters(paramLabel = "KEY", description = "A key that `nexus list` shows without a trailing slash.")
         String key = "";
 
         @Override
@@ -48,7 +51,7 @@ public final class KeyCommands {
                 server.print(
                         response.getFound()
                                 ? JsonOutput.pretty(response.getJson())
-                                : "not found: " + response.getKey());
+                                : "Key not found: " + response.getKey());
                 server.print(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
             }
             return (response.getFound() ? ExitCode.OK : ExitCode.NOT_FOUND).code();
@@ -66,18 +69,20 @@ public final class KeyCommands {
 
     @Command(
             name = "list",
-            description = {
-                "What lies below a path of a node's store: /nexus/allocations/by-pool/homes.",
-                "Without a path: where to begin. What ends with a slash has keys below it."
-            })
+            description = {"List the keys below a path.", "An entry that ends with a slash has keys below it."},
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus list", "  nexus list /nexus/allocations/by-pool/homes"})
     public static final class ListKeys implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
 
-        @Parameters(paramLabel = "PATH", arity = "0..1", description = "default: /nexus")
+        @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path to list. Default: /nexus.")
         String path = "";
 
-        @Option(names = "--limit", paramLabel = "N", description = "at most so many. Default: ${DEFAULT-VALUE}")
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                description = "Maximum number of entries. Default: ${DEFAULT-VALUE}.")
         int limit = PAGE;
 
         @Override
@@ -100,7 +105,7 @@ public final class KeyCommands {
                                 ? entry.getKey() + "/"
                                 : (entry.getKey() + "  " + entry.getJson()).strip());
             }
-            server.print((page.getNextPageToken().isEmpty() ? "" : "and more: --limit N; ")
+            server.print((page.getNextPageToken().isEmpty() ? "" : "more entries exist (raise --limit); ")
                     + Texts.freshness(server.names().of(page.getAnsweredBy()), page.getAsOfList()));
             return ExitCode.OK.code();
         }

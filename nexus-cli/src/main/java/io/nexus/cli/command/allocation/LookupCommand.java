@@ -17,9 +17,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "lookup",
         description = {
-            "Who has an address, or what a subscriber has. Any node answers, from its own store.",
-            "What looks like an IP address is looked up by address, everything else by subscriber."
-        })
+            "Find an address's holder or a subscriber's addresses.",
+            "An argument that looks like an IP address is looked up by address, any other by"
+                    + " subscriber. Any node answers from its own replicas."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus lookup 100.64.0.2", "  nexus lookup jane --max-staleness 500"})
+/** Implements {@code nexus lookup}, which finds allocations by subscriber or by address. */
 public final class LookupCommand implements Callable<Integer> {
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}(/\\d+)?");
     /** An IPv6 address has a double colon or eight groups; a MAC has six groups and neither. */
@@ -29,19 +33,24 @@ public final class LookupCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "SUBSCRIBER|ADDRESS", description = "subscriber id, IPv4 or IPv6 address")
+    @Parameters(paramLabel = "SUBSCRIBER|ADDRESS", description = "Subscriber id, or IPv4 or IPv6 address.")
     String subject = "";
 
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
-            description = "only in this pool (by subscriber)")
+            description = "Look a subscriber up only in this pool.")
     String pool = "";
 
-    @Option(names = "--space", paramLabel = "SPACE", description = "address space (by address). Default: default")
+    @Option(
+            names = "--space",
+            paramLabel = "SPACE",
+            description = "Address space (VRF) of the address. Default: default.")
     String space = "";
 
-    @Option(names = "--by-subscriber", description = "the argument is a subscriber id even if it looks like an address")
+    @Option(
+            names = "--by-subscriber",
+            description = "Treat the argument as a subscriber id even if it looks like an address.")
     boolean bySubscriber;
 
     @Mixin
@@ -66,7 +75,8 @@ public final class LookupCommand implements Callable<Integer> {
             server.show(Texts.allocations(response.getAllocationsList()));
             server.print(Texts.freshness(response, server.names()));
         } else {
-            server.print("not found: " + subject + " has no allocation, and every owner concerned agreed");
+            server.print("No allocation was found for " + subject
+                    + ". The leader of every relevant segment confirmed this.");
             server.print(Texts.freshness(response, server.names()));
         }
         return response.getFound() ? ExitCode.OK.code() : ExitCode.NOT_FOUND.code();

@@ -11,6 +11,7 @@ import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.Table;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,9 +22,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "release",
         description = {
-            "Free what a subscriber holds in a pool, or with --all everything that it has; or with --gateway everything",
-            "that was given through a gateway, as one command in the log of each pool."
+            "Release the addresses of a subscriber or a BNG.",
+            "Name a subscriber with --pool or --all, or a BNG with --gateway or --all-of-gateway. A"
+                    + " BNG's allocations are released with one log entry per pool."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  nexus release jane --pool homes",
+            "  nexus release jane --all",
+            "  nexus release --all-of-gateway bng-1"
         })
+/**
+ * Implements {@code nexus release}, which releases or declines addresses of a subscriber, or releases those of a BNG.
+ */
 public final class ReleaseCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -32,49 +43,56 @@ public final class ReleaseCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "SUBSCRIBER",
             converter = NonEmptyText.class,
-            description = "subscriber id")
+            description = "Subscriber id.")
     String subscriber = "";
 
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
             converter = NonEmptyText.class,
-            description = "pool id")
+            description = "Id of a pool or pool group.")
     String pool = "";
 
     @Option(
             names = "--all",
-            description = "everything that the subscriber has, for whatever DHCPv6 client; in all pools, or in --pool")
+            description =
+                    "Release all of the subscriber's allocations, for every DHCPv6 client, in all pools or in --pool.")
     boolean all;
 
     @Option(
             names = "--gateway",
             paramLabel = "GATEWAY",
             converter = NonEmptyText.class,
-            description = "free everything in the pool that was given through this gateway")
+            description = "Release all allocations of this BNG in --pool.")
     String gateway = "";
 
     @Option(
             names = "--all-of-gateway",
             paramLabel = "GATEWAY",
             converter = NonEmptyText.class,
-            description = "the same in all pools, one command for each of them")
+            description = "Release all allocations of this BNG in all pools.")
     String allOfGateway = "";
 
     @Option(
             names = "--ip",
             paramLabel = "ADDRESS",
             converter = NonEmptyText.class,
-            description = "free only this address or prefix")
+            description = "Release only this address or prefix.")
     String ip = "";
 
-    @Option(names = "--duid", paramLabel = "HEX", converter = NonEmptyText.class, description = "DHCPv6 client id")
+    @Option(
+            names = "--duid",
+            paramLabel = "HEX",
+            converter = NonEmptyText.class,
+            description = "DHCPv6 client id (DUID).")
     String duid = "";
 
-    @Option(names = "--iaid", paramLabel = "N", converter = Iaid.class, description = "DHCPv6 identity association")
+    @Option(names = "--iaid", paramLabel = "N", converter = Iaid.class, description = "DHCPv6 identity association id.")
     int iaid;
 
-    @Option(names = "--decline", description = "it was found in use elsewhere: nobody gets it for the pool's time")
+    @Option(
+            names = "--decline",
+            description = "Report that the address is in use elsewhere. It is blocked for the pool's decline time.")
     boolean decline;
 
     @Option(
@@ -87,7 +105,8 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Option(
             names = "--generation",
             paramLabel = "N",
-            description = "only the allocation of this generation, else GENERATION_CHANGED; see --output json")
+            description =
+                    "Fail with GENERATION_CHANGED unless the allocation has this generation, which JSON output shows.")
     long generation;
 
     @Override
@@ -95,21 +114,23 @@ public final class ReleaseCommand implements Callable<Integer> {
         String through = gateway.isEmpty() ? allOfGateway : gateway;
         boolean isOfGateway = !through.isEmpty();
         if (isOfGateway == !subscriber.isEmpty() || (!gateway.isEmpty() && !allOfGateway.isEmpty())) {
-            throw new CommandException(ExitCode.USAGE, "name a subscriber, or --gateway, or --all-of-gateway");
+            throw new CommandException(
+                    ExitCode.USAGE, "Name exactly one of a subscriber, --gateway and --all-of-gateway.");
         }
         boolean isOfOne = decline || !(ip + duid).isEmpty() || iaid != 0 || generation != 0;
         if (all && (isOfGateway || isOfOne)) {
             throw new CommandException(
-                    ExitCode.USAGE, "--all goes with a subscriber, --pool and --request-id, and with nothing else");
+                    ExitCode.USAGE, "--all can be combined only with a subscriber, --pool and --request-id.");
         }
         if (isOfGateway && isOfOne) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "--ip, --duid, --iaid, --generation and --decline say what of a subscriber is meant: a gateway is"
-                            + " released whole");
+                    "--ip, --duid, --iaid, --generation and --decline apply only to a subscriber. A BNG's"
+                            + " allocations are released all together.");
         }
         if (!all && pool.isEmpty() != !allOfGateway.isEmpty()) {
-            throw new CommandException(ExitCode.USAGE, "name a --pool, or all pools with --all or --all-of-gateway");
+            throw new CommandException(
+                    ExitCode.USAGE, "Name a pool with --pool, or select all pools with --all or --all-of-gateway.");
         }
         return isOfGateway ? releaseGateway(through) : releaseSubscriber();
     }
@@ -130,7 +151,7 @@ public final class ReleaseCommand implements Callable<Integer> {
             response.getPoolsList().forEach(one -> table.row(one.getPoolId(), one.getReleased(), one.getToken()));
             server.show(table);
         }
-        server.print("released " + response.getReleased() + " that were given through " + through);
+        server.print("Released " + Plurals.count(response.getReleased(), "allocation") + " of BNG " + through + ".");
         return 0;
     }
 

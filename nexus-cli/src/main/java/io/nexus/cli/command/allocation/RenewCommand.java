@@ -16,23 +16,31 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "renew", description = "Extend a subscriber's lease. Never shortens it.")
+@Command(
+        name = "renew",
+        description = {
+            "Extend a subscriber's lease.",
+            "A renewal never shortens a lease. If --gateway or --circuit is omitted, it keeps its" + " stored value."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus renew jane --pool homes --ttl 7200", "  nexus renew jane --all"})
+/** Implements {@code nexus renew}, which extends one lease or all leases of a subscriber. */
 public final class RenewCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "SUBSCRIBER", description = "subscriber id")
+    @Parameters(paramLabel = "SUBSCRIBER", description = "Subscriber id.")
     String subscriber = "";
 
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
-            description = "pool id")
+            description = "Id of a pool or pool group.")
     String pool = "";
 
     @Option(
             names = "--all",
-            description = "every lease of the subscriber, for whatever DHCPv6 client; in all pools, or in --pool")
+            description = "Renew all of the subscriber's leases, for every DHCPv6 client, in all pools or in --pool.")
     boolean all;
 
     @Option(names = "--ttl", paramLabel = "SECONDS", description = "lease time from now; default: the pool's")
@@ -50,7 +58,8 @@ public final class RenewCommand implements Callable<Integer> {
     @Option(
             names = "--generation",
             paramLabel = "N",
-            description = "only the allocation of this generation, else GENERATION_CHANGED; see --output json")
+            description =
+                    "Fail with GENERATION_CHANGED unless the allocation has this generation, which JSON output shows.")
     long generation;
 
     @Option(names = "--gateway", paramLabel = "ID", description = "through which gateway; default: as it was")
@@ -65,7 +74,7 @@ public final class RenewCommand implements Callable<Integer> {
             return renewAll();
         }
         if (pool.isEmpty()) {
-            throw new CommandException(ExitCode.USAGE, "name a --pool, or all pools with --all");
+            throw new CommandException(ExitCode.USAGE, "Name a pool with --pool, or select all pools with --all.");
         }
         RenewRequest request = RenewRequest.newBuilder()
                 .setSubscriberId(subscriber)
@@ -90,8 +99,7 @@ public final class RenewCommand implements Callable<Integer> {
     private int renewAll() {
         if (!duid.isEmpty() || iaid != 0 || generation != 0) {
             throw new CommandException(
-                    ExitCode.USAGE,
-                    "--all goes with a subscriber, --pool, --ttl and --request-id, and with nothing else");
+                    ExitCode.USAGE, "--all can be combined only with a subscriber, --pool, --ttl and --request-id.");
         }
         RenewAllRequest request = RenewAllRequest.newBuilder()
                 .setSubscriberId(subscriber)

@@ -20,11 +20,21 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "reservation",
-        description = "Add, list and remove addresses that only one subscriber, DHCPv6 client or MAC gets.",
-        subcommands = {ReservationCommand.Add.class, ReservationCommand.ListAll.class, ReservationCommand.Remove.class})
+        description = "Reserve addresses for a subscriber, DUID or MAC address.",
+        subcommands = {ReservationCommand.Add.class, ReservationCommand.ListAll.class, ReservationCommand.Remove.class},
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus reservation add homes 100.64.0.10 --subscriber jane"})
+/** Implements the subcommands of {@code nexus reservation}. */
 public final class ReservationCommand {
 
-    @Command(name = "add", description = "Reserve an address or prefix. Repeating it changes nothing.")
+    @Command(
+            name = "add",
+            description = {"Reserve an address or prefix.", "Repeating the command changes nothing."},
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  nexus reservation add homes 100.64.0.10 --subscriber jane",
+                "  nexus reservation add homes 100.64.0.11 --mac 3c:84:6a:12:87:8e"
+            })
     static final class Add implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -32,26 +42,26 @@ public final class ReservationCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
-        @Parameters(index = "0", paramLabel = "POOL", description = "pool id")
+        @Parameters(index = "0", paramLabel = "POOL", description = "Pool id.")
         String pool = "";
 
-        @Parameters(index = "1", paramLabel = "ADDRESS", description = "address or prefix of the pool")
+        @Parameters(index = "1", paramLabel = "ADDRESS", description = "Address or prefix in the pool.")
         String ip = "";
 
-        @Option(names = "--subscriber", paramLabel = "ID", description = "for this subscriber")
+        @Option(names = "--subscriber", paramLabel = "ID", description = "Reserve it for this subscriber.")
         String subscriber = "";
 
-        @Option(names = "--mac", paramLabel = "MAC", description = "for whoever asks with this hardware address")
+        @Option(names = "--mac", paramLabel = "MAC", description = "Reserve it for requests with this MAC address.")
         String mac = "";
 
-        @Option(names = "--duid", paramLabel = "HEX", description = "for this DHCPv6 client")
+        @Option(names = "--duid", paramLabel = "HEX", description = "Reserve it for this DHCPv6 client.")
         String duid = "";
 
         @Option(
                 names = "--iaid",
                 paramLabel = "N",
                 converter = Iaid.class,
-                description = "DHCPv6 identity association, with --duid")
+                description = "DHCPv6 identity association id, with --duid.")
         int iaid;
 
         @Override
@@ -69,19 +79,23 @@ public final class ReservationCommand {
             if (server.json()) {
                 server.show(response);
             } else {
-                server.print((response.getChanged() ? "reserved " + ip : "was reserved so already") + ", token "
+                server.print((response.getChanged() ? "reserved " + ip : "already reserved") + ", token "
                         + response.getToken());
             }
             return 0;
         }
     }
 
-    @Command(name = "list", description = "What is reserved in a pool.")
+    @Command(
+            name = "list",
+            description = "List the reservations of a pool.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus reservation list homes"})
     static final class ListAll implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
 
-        @Parameters(paramLabel = "POOL", description = "pool id")
+        @Parameters(paramLabel = "POOL", description = "Pool id.")
         String pool = "";
 
         @Mixin
@@ -110,7 +124,11 @@ public final class ReservationCommand {
         }
     }
 
-    @Command(name = "remove", description = "End a reservation. Who holds the address keeps it.")
+    @Command(
+            name = "remove",
+            description = {"Remove a reservation.", "The current holder of the address keeps it."},
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus reservation remove homes 100.64.0.10"})
     static final class Remove implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -118,10 +136,10 @@ public final class ReservationCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
-        @Parameters(index = "0", paramLabel = "POOL", description = "pool id")
+        @Parameters(index = "0", paramLabel = "POOL", description = "Pool id.")
         String pool = "";
 
-        @Parameters(index = "1", paramLabel = "ADDRESS", description = "address or prefix of the pool")
+        @Parameters(index = "1", paramLabel = "ADDRESS", description = "Address or prefix in the pool.")
         String ip = "";
 
         @Override
@@ -134,7 +152,7 @@ public final class ReservationCommand {
             if (server.json()) {
                 server.show(response);
             } else {
-                server.print((response.getChanged() ? "no more reserved: " + ip : "was not reserved") + ", token "
+                server.print((response.getChanged() ? "removed the reservation of " + ip : "not reserved") + ", token "
                         + response.getToken());
             }
             return 0;

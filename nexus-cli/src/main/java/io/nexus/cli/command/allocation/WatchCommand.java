@@ -29,10 +29,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "watch",
         description = {
-            "Tells of allocations and pools as they change, from any node; goes on at the next one when a node stops.",
-            "Without a filter: all allocations and pools (records by --prefix). Ends when it is interrupted, or after --count"
+            "Stream changes to allocations, pools and records.",
+            "Without a filter, it watches all allocations and pools; select records with --prefix. If a"
+                    + " node stops, the watch resumes on the next one. It runs until interrupted, or for --count"
                     + " lines."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus watch --pool homes --changes-only", "  nexus watch --prefix /nexus/subscribers --output json"
         })
+/** Implements {@code nexus watch}, which prints a watch stream and resumes it on another node after a failure. */
 public final class WatchCommand implements Callable<Integer> {
     private static final long PAUSE_NANOS = 1_000_000_000L;
 
@@ -43,22 +48,33 @@ public final class WatchCommand implements Callable<Integer> {
             names = {"-p", "--pool"},
             split = ",",
             paramLabel = "POOL",
-            description = "its allocations and configuration; repeatable")
+            description = "Watch this pool's allocations and configuration. Repeatable.")
     List<String> pools = List.of();
 
-    @Option(names = "--subscriber", split = ",", paramLabel = "ID", description = "its allocations; repeatable")
+    @Option(
+            names = "--subscriber",
+            split = ",",
+            paramLabel = "ID",
+            description = "Watch this subscriber's allocations. Repeatable.")
     List<String> subscribers = List.of();
 
-    @Option(names = "--prefix", split = ",", paramLabel = "PATH", description = "a path of the key space; repeatable")
+    @Option(
+            names = "--prefix",
+            split = ",",
+            paramLabel = "PATH",
+            description = "Watch the keys below this path. Repeatable.")
     List<String> prefixes = List.of();
 
-    @Option(names = "--since", paramLabel = "TOKEN", description = "go on after this, instead of with what there is")
+    @Option(
+            names = "--since",
+            paramLabel = "TOKEN",
+            description = "Continue after this resume token instead of starting with a snapshot.")
     String since = "";
 
-    @Option(names = "--changes-only", description = "not what there is now")
+    @Option(names = "--changes-only", description = "Skip the initial snapshot.")
     boolean changesOnly;
 
-    @Option(names = "--count", paramLabel = "N", description = "end after so many lines. Default: never")
+    @Option(names = "--count", paramLabel = "N", description = "Exit after this number of lines. Default: no limit.")
     long count = Long.MAX_VALUE;
 
     private String token = "";
@@ -104,7 +120,7 @@ public final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    /** A token that this node has not reached is good at another one. */
+    /** Drops the resume token, unless this node is merely behind it: another node can still use the token then. */
     private void resync(Resync resync) {
         if (resync.getReason() != Resync.Reason.NODE_BEHIND) {
             token = "";
@@ -123,7 +139,7 @@ public final class WatchCommand implements Callable<Integer> {
             throw new CommandException(
                     code,
                     (said == null ? status.getCode().name() : said)
-                            + (token.isEmpty() ? "" : "; go on with --since " + token));
+                            + (token.isEmpty() ? "" : System.lineSeparator() + "To resume, add --since " + token));
         }
         if (failures % server.servers.size() == 0) {
             LockSupport.parkNanos(PAUSE_NANOS);
@@ -142,7 +158,7 @@ public final class WatchCommand implements Callable<Integer> {
             line(text(change));
         }
         if (event.hasSnapshotEnd()) {
-            line("LIVE    what follows is as it happens");
+            line("LIVE    changes follow as they happen");
         } else if (event.hasResync()) {
             line("RESYNC  " + event.getResync().getReason() + ": "
                     + event.getResync().getMessage());

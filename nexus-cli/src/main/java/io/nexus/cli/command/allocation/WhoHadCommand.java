@@ -28,36 +28,43 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "whohad",
         description = {
-            "Who had an address or prefix at a time, or during a time. Any node answers, from its own store.",
-            "For whom it was reserved is told apart from that: who has a reservation need not have had the address.",
-            "Times are like 2026-03-01T10:00Z or 2026-03-01T10:00:30+01:00."
+            "Show who held an address at a time or during a period.",
+            "Reservations are listed separately, because a reserved address may never have been"
+                    + " allocated. Any node answers from its own replicas.",
+            "Write times as 2026-03-01T10:00Z or 2026-03-01T10:00:30+01:00."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  nexus whohad 100.64.0.2 --at 2026-03-01T10:00Z",
+            "  nexus whohad 100.64.0.2 --from 2026-03-01T00:00Z --csv"
         })
+/** Implements {@code nexus whohad}, which queries the history of an address. */
 public final class WhoHadCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ADDRESS", description = "IPv4 or IPv6 address, or prefix")
+    @Parameters(paramLabel = "ADDRESS", description = "IPv4 or IPv6 address, or prefix.")
     String address = "";
 
-    @Option(names = "--at", paramLabel = "TIME", converter = Time.class, description = "at this moment")
+    @Option(names = "--at", paramLabel = "TIME", converter = Time.class, description = "Point in time.")
     @Nullable
     Instant at;
 
-    @Option(names = "--from", paramLabel = "TIME", converter = Time.class, description = "from then on")
+    @Option(names = "--from", paramLabel = "TIME", converter = Time.class, description = "Start of the period.")
     @Nullable
     Instant from;
 
-    @Option(names = "--to", paramLabel = "TIME", converter = Time.class, description = "until then")
+    @Option(names = "--to", paramLabel = "TIME", converter = Time.class, description = "End of the period.")
     @Nullable
     Instant to;
 
-    @Option(names = "--space", paramLabel = "SPACE", description = "address space (VRF). Default: default")
+    @Option(names = "--space", paramLabel = "SPACE", description = "Address space (VRF). Default: default.")
     String space = "";
 
-    @Option(names = "--csv", description = "comma-separated values with a line of names, for the abuse desk")
+    @Option(names = "--csv", description = "Print the holders as CSV with a header line.")
     boolean csv;
 
-    @Option(names = "--reservations-csv", description = "the same of for whom it was reserved, without who had it")
+    @Option(names = "--reservations-csv", description = "Print the reservations, not the holders, as CSV.")
     boolean reservationsCsv;
 
     @Mixin
@@ -69,7 +76,7 @@ public final class WhoHadCommand implements Callable<Integer> {
             try {
                 return OffsetDateTime.parse(value).toInstant();
             } catch (DateTimeParseException e) {
-                throw new TypeConversionException("'" + value + "' is not a time like 2026-03-01T10:00Z");
+                throw new TypeConversionException("'" + value + "' is not a time such as 2026-03-01T10:00Z.");
             }
         }
     }
@@ -104,25 +111,27 @@ public final class WhoHadCommand implements Callable<Integer> {
         if (response.getTenuresCount() > 0) {
             server.show(table(response));
         } else if (!isForgotten) {
-            server.print("nobody had " + address + " then, as far as this node's store knows");
+            server.print("This node has no record of a holder of " + address + " at that time.");
         }
         if (response.getReservationsCount() > 0) {
-            server.print("it was reserved, which does not say that anybody had it:");
+            server.print("Reservations (a reservation does not mean that the address was in use):");
             server.show(reserved(response));
         }
         notes(response, isForgotten).forEach(server::print);
     }
 
-    /** What must be known of an answer before anybody acts on it. */
+    /**
+     * Returns the caveats that a reader needs before acting on the result: staleness, truncation and expired history.
+     */
     private List<String> notes(WhoHadResponse response, boolean isForgotten) {
         List<String> notes = new ArrayList<>();
         notes.add(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
         if (response.getTruncated()) {
-            notes.add("there are more: ask for a shorter time");
+            notes.add("The result is truncated. Query a shorter period.");
         }
         if (isForgotten) {
-            notes.add("what ended before " + time(response.getKnownFromMs())
-                    + " is not kept (the pool's --history): who had it then is not known");
+            notes.add("History before " + time(response.getKnownFromMs())
+                    + " is not retained (see the pool's --history), so earlier holders are not known.");
         }
         return notes;
     }

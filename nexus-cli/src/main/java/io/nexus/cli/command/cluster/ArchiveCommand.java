@@ -10,24 +10,28 @@ import picocli.CommandLine.Command;
 @Command(
         name = "archive",
         description = {
-            "Makes nodes and commands start faster: keeps what this Java has to work out about Nexus' classes in a file.",
-            "Once after each installation, as the user who may write beside the jars. Takes half a minute.",
-            "Without the file, or after an update of Java or Nexus, everything works as before, only slower to start."
-        })
+            "Build a class data archive for faster startup.",
+            "Run it once after each installation, as a user who can write to the directory of the jars."
+                    + " It takes about half a minute.",
+            "A missing archive, or one from another version of Java or Nexus, only makes startup slower."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus archive"})
+/** Implements {@code nexus archive}, the training run from which the JVM builds a class data sharing archive. */
 public final class ArchiveCommand implements Callable<Integer> {
-    /** Set by the launcher, which also tells the virtual machine to write the archive when this ends. */
+    /** The launcher sets this property, and tells the JVM to write the archive when this command exits. */
     private static final String FILE = "nexus.archive";
 
     @Override
     public Integer call() {
         if (System.getProperty(FILE) == null) {
             throw new CommandException(
-                    ExitCode.USAGE, "start this through scripts/nexus: it knows where the archive belongs");
+                    ExitCode.USAGE, "Run this command through scripts/nexus, which sets the archive's location.");
         }
         try {
             CdsTrainingRun.run();
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "the rehearsal failed: " + e.getMessage());
+            throw new CommandException(ExitCode.FAILED, "The training run for the archive failed: " + e.getMessage());
         }
         return ExitCode.OK.code();
     }

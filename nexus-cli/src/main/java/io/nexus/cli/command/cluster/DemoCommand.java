@@ -26,9 +26,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "A three-node cluster on this machine and a tour through it.",
-            "run (default) leaves the cluster up; check stops it at the end; stop ends it."
-        })
+            "Start a local three-node cluster and show a failover.",
+            "`run` leaves the cluster running, `check` stops it at the end, and `stop` stops a running"
+                    + " demo cluster."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus demo", "  nexus demo check --base-port 19000", "  nexus demo stop"})
+/** Implements {@code nexus demo}, which starts or stops the local cluster of {@code scripts/quickstart}. */
 public final class DemoCommand implements Callable<Integer> {
     enum Action {
         run,
@@ -40,28 +44,33 @@ public final class DemoCommand implements Callable<Integer> {
     private static final String DEFAULT_DIR = ".nexus/demo";
     private static final String DEFAULT_PORT = "9000";
 
-    @Parameters(arity = "0..1", defaultValue = "run", description = "${COMPLETION-CANDIDATES}; default: run")
+    @Parameters(
+            paramLabel = "ACTION",
+            arity = "0..1",
+            defaultValue = "run",
+            description = "One of ${COMPLETION-CANDIDATES}. Default: run.")
     Action action = Action.run;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = DEFAULT_DIR,
-            description = "where its data goes. Default: ${DEFAULT-VALUE}")
+            description = "Directory for data and logs. Default: ${DEFAULT-VALUE}.")
     Path dir = Path.of(DEFAULT_DIR);
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
             defaultValue = DEFAULT_PORT,
-            description = "node i takes four ports from here + 10 i. Default: ${DEFAULT-VALUE}")
+            description = "First port. Each node uses four ports, and the nodes are 10 ports apart. Default:"
+                    + " ${DEFAULT-VALUE}.")
     int basePort;
 
     @Option(
             names = "--subscribers",
             paramLabel = "FILE",
             defaultValue = "${sys:nexus.conf:-conf}/demo/subscribers.csv",
-            description = "CSV of subscribers. Default: the 10,000 that come with Nexus")
+            description = "CSV file of subscribers. Default: the 10,000 samples that come with Nexus.")
     Path subscribers = Path.of("conf/demo/subscribers.csv");
 
     @Spec
@@ -79,7 +88,7 @@ public final class DemoCommand implements Callable<Integer> {
         LocalCluster.requireFreePorts(SIZE, basePort);
         clear(dir.toAbsolutePath());
         PrintWriter out = out();
-        out.println("Nexus demo: three real nodes on loopback, data under " + dir.toAbsolutePath());
+        out.println("Nexus demo: three nodes on loopback, with data in " + dir.toAbsolutePath());
         out.flush();
         boolean finished = false;
         try {
@@ -91,7 +100,7 @@ public final class DemoCommand implements Callable<Integer> {
         } finally {
             if (action == Action.check) {
                 boolean orderly = cluster.stop();
-                out.println(orderly ? "stopped all nodes" : "stopped all nodes, not all of them in time");
+                out.println(orderly ? "Stopped all nodes." : "Stopped all nodes, but at least one had to be killed.");
                 out.flush();
                 finished &= orderly;
             }
@@ -102,18 +111,22 @@ public final class DemoCommand implements Callable<Integer> {
     private Integer stop(LocalCluster cluster) {
         boolean any = cluster.nodes().stream().anyMatch(NodeProcess::running);
         boolean orderly = cluster.stop();
-        out().println(any ? "stopped; the data stays in " + dir.toAbsolutePath() : "no demo cluster runs here");
+        out().println(
+                        any
+                                ? "Stopped the demo cluster. Its data remains in " + dir.toAbsolutePath()
+                                : "No demo cluster is running in " + dir.toAbsolutePath() + ".");
         out().flush();
         return orderly ? ExitCode.OK.code() : ExitCode.FAILED.code();
     }
 
     private void refuseIfRunning(LocalCluster cluster) {
         if (cluster.nodes().stream().anyMatch(NodeProcess::running)) {
-            throw new CommandException(ExitCode.REFUSED, "the demo cluster runs already; end it: " + stopCommand());
+            throw new CommandException(
+                    ExitCode.REFUSED, "The demo cluster is already running. Stop it with `" + stopCommand() + "`.");
         }
     }
 
-    /** Only removes what an earlier demo made: directories with the names of its nodes. */
+    /** Removes only the node directories of an earlier demo. */
     private static void clear(Path dir) {
         try {
             DataDirectories.removeNodes(dir, SIZE);
@@ -125,16 +138,16 @@ public final class DemoCommand implements Callable<Integer> {
     private void where(LocalCluster cluster, PrintWriter out) {
         NodeProcess first = cluster.nodes().get(0);
         out.println();
-        out.println("The cluster stays up. Look around:");
-        hint(out, "http://" + first.httpAddress() + "/", "in a browser: cluster, pools, and who has what");
+        out.println("The cluster is still running. Try these:");
+        hint(out, "http://" + first.httpAddress() + "/", "status page, in a browser");
         hint(out, "scripts/nexus status" + server(first.grpcAddress()), "nodes and segments");
-        hint(out, "scripts/nexus pool list" + server(first.grpcAddress()), "pools and their use");
-        hint(out, "curl http://" + first.httpAddress() + "/cluster/status", "the same over HTTP");
-        hint(out, "curl http://" + first.httpAddress() + "/metrics", "for Prometheus");
+        hint(out, "scripts/nexus pool list" + server(first.grpcAddress()), "pools and their utilization");
+        hint(out, "curl http://" + first.httpAddress() + "/cluster/status", "cluster status over HTTP");
+        hint(out, "curl http://" + first.httpAddress() + "/metrics", "Prometheus metrics");
         for (NodeProcess node : cluster.nodes()) {
             out.println("  " + node.log() + "   log of " + node.name());
         }
-        out.println("Stop it:");
+        out.println("To stop the cluster:");
         out.println("  " + stopCommand());
         out.flush();
     }
@@ -143,7 +156,7 @@ public final class DemoCommand implements Callable<Integer> {
         out.println(String.format(Locale.ROOT, "  %-53s %s", command, what));
     }
 
-    /** The options as they were given: commands must work as they are printed. */
+    /** Returns the {@code --server} option that a printed command needs, or "" with the default ports. */
     public String server(String address) {
         return basePort == Integer.parseInt(DEFAULT_PORT) ? "" : " --server " + address;
     }
@@ -157,7 +170,8 @@ public final class DemoCommand implements Callable<Integer> {
     public static Path launcher() {
         String launcher = System.getProperty("nexus.launcher");
         if (launcher == null) {
-            throw new CommandException(ExitCode.USAGE, "start this through scripts/nexus: it knows how to start nodes");
+            throw new CommandException(
+                    ExitCode.USAGE, "Run this command through scripts/nexus, which it needs to start nodes.");
         }
         return Path.of(launcher);
     }

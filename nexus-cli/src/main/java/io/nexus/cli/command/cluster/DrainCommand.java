@@ -17,9 +17,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "drain",
         description = {
-            "Let a node hand over what it leads, before it is restarted. It keeps its seats and answers lookups.",
-            "It leads nothing until that is undone, also after a restart."
-        })
+            "Transfer a node's leaderships away before a restart.",
+            "A drained node keeps its replicas and answers lookups. It stays drained across restarts,"
+                    + " until you run this command with --undo."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus drain n2", "  nexus drain n2 --undo"})
+/** Implements {@code nexus drain}, which marks a node as draining and waits for its leaderships to move. */
 public final class DrainCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -30,14 +34,14 @@ public final class DrainCommand implements Callable<Integer> {
     @Mixin
     NodeArgument order = new NodeArgument();
 
-    @Option(names = "--undo", description = "let it lead again")
+    @Option(names = "--undo", description = "Allow the node to lead again.")
     boolean undo;
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "wait so long at most until it leads nothing. Default: ${DEFAULT-VALUE}")
+            description = "Maximum time to wait for leadership transfer, in seconds. Default: ${DEFAULT-VALUE}.")
     double waitSeconds;
 
     @Override
@@ -59,18 +63,23 @@ public final class DrainCommand implements Callable<Integer> {
         if (!done) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE,
-                    "node " + change.getName() + " is draining but still leads something: nexus status says what");
+                    "Node " + change.getName()
+                            + " is draining but still leads segments. Run `nexus status` to see which.");
         }
         if (server.json()) {
             server.show(change);
         } else {
-            server.print("node " + change.getName() + " is " + change.getStanding()
-                    + (undo ? ": it gets its leaderships back in a while" : " and leads nothing")
-                    + (kept.isEmpty()
-                            ? ""
-                            : " but " + String.join(", ", kept)
-                                    + ": no other node is a member, so nothing is decided there while it is away"));
+            server.print("Node " + change.getName() + " is " + change.getStanding()
+                    + (undo ? ". Its leaderships will return gradually." : describeLeaderships(kept)));
         }
         return ExitCode.OK.code();
+    }
+
+    private static String describeLeaderships(List<String> kept) {
+        return kept.isEmpty()
+                ? " and leads no segments."
+                : " and leads only " + String.join(", ", kept)
+                        + ". No other node has a voting replica there, so writes to that data will fail while"
+                        + " this node is down.";
     }
 }

@@ -15,15 +15,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "join",
         description = {
-            "Run a new node that joins a running cluster, in the foreground like serve.",
-            "It copies every segment, then gets its share of the seats, one at a time. A node that is in a cluster already"
-                    + " just runs: use serve from then on."
-        })
+            "Run a new node and add it to an existing cluster.",
+            "The node runs in the foreground, replicates every segment and then receives its share of"
+                    + " voting replicas. A node that is already a member just starts. Use `nexus serve` for later"
+                    + " starts."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus join n1.example.net:9000 --token TOKEN --config nexus.yaml"})
+/** Implements {@code nexus join}, which stores a join instruction in the data directory and then runs the node. */
 public final class JoinCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "HOST:PORT",
             converter = NodeAddress.class,
-            description = "gRPC address of any node of the cluster")
+            description = "gRPC address of any node in the cluster.")
     String address = "";
 
     @Option(
@@ -31,17 +35,19 @@ public final class JoinCommand implements Callable<Integer> {
             paramLabel = "TOKEN",
             required = true,
             defaultValue = "${env:NEXUS_JOIN_TOKEN}",
-            description = "from: nexus token create. Good for one node. Default: $NEXUS_JOIN_TOKEN")
+            description = "Single-use join token from `nexus token create`. Default: $NEXUS_JOIN_TOKEN.")
     String token = "";
 
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
-            description = "YAML configuration of the new node; default: $NEXUS_CONFIG, or none")
+            description = "YAML configuration of the new node. Default: $NEXUS_CONFIG, or none.")
     @Nullable
     Path file;
 
-    @Option(names = "--prepare", description = "only leave the order in the data directory: serve carries it out")
+    @Option(
+            names = "--prepare",
+            description = "Only store the join request in the data directory, for `nexus serve` to carry out.")
     boolean prepareOnly;
 
     @Override

@@ -15,9 +15,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "leave",
         description = {
-            "Take a node out of the cluster: its seats move to others one at a time, then it is off the roster.",
-            "After that its process can be stopped and its data directory be deleted."
-        })
+            "Move a running node's replicas away and remove it.",
+            "Once the node has left the cluster, you can stop it and delete its data directory."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus leave n2"})
+/** Implements {@code nexus leave}, which decommissions a running node and waits until it is no longer a member. */
 public final class LeaveCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -28,14 +31,14 @@ public final class LeaveCommand implements Callable<Integer> {
     @Mixin
     NodeArgument order = new NodeArgument();
 
-    @Option(names = "--undo", description = "let it stay after all; what moved already moves back")
+    @Option(names = "--undo", description = "Cancel the removal. Replicas that have already moved return.")
     boolean undo;
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
             defaultValue = "600",
-            description = "wait so long at most until it is off the roster. Default: ${DEFAULT-VALUE}")
+            description = "Maximum time to wait for the node to leave, in seconds. Default: ${DEFAULT-VALUE}.")
     double waitSeconds;
 
     @Override
@@ -52,12 +55,14 @@ public final class LeaveCommand implements Callable<Integer> {
                         .until(waitSeconds, status -> !MembershipWait.inRoster(status, change.getNodeId()))) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE,
-                    "node " + change.getName() + " is leaving but not gone yet: nexus status --watch says why");
+                    "Node " + change.getName()
+                            + " has not finished leaving yet. Run `nexus status --watch` to follow it.");
         }
         if (server.json()) {
             server.show(change);
         } else {
-            server.print("node " + change.getName() + (undo ? " stays" : " left the cluster: it can be stopped"));
+            server.print("Node " + change.getName()
+                    + (undo ? " stays in the cluster." : " has left the cluster and can be stopped."));
         }
         return ExitCode.OK.code();
     }

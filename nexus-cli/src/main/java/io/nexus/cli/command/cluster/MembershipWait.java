@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Waits until the cluster has done what was asked of it, and tells meanwhile how far it is. */
+/** Polls the cluster status until a membership change is complete, and prints the replica moves meanwhile. */
 public final class MembershipWait {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -23,19 +23,19 @@ public final class MembershipWait {
         this.server = server;
     }
 
-    /** False if it is not so by then. Prints what changes, unless the output is for scripts. */
+    /** Returns whether the condition became true in time. Prints progress unless the output is JSON. */
     boolean until(double seconds, Predicate<StatusResponse> done) {
         long end = System.nanoTime() + (long) (seconds * 1e9);
         while (true) {
             try {
                 StatusResponse status = server.call(client -> client.status());
                 tell(moves(status));
-                boolean isOfTheCluster = !status.getClusterId().isEmpty(); // a node that starts knows itself only
+                boolean isOfTheCluster = !status.getClusterId().isEmpty(); // A starting node knows only itself.
                 if (isOfTheCluster && done.test(status)) {
                     return true;
                 }
             } catch (NexusClientException e) {
-                tell(List.of("no answer: " + e.getMessage())); // the node may be the one that goes
+                tell(List.of("No response: " + e.getMessage())); // The polled node may be the one that leaves.
             }
             if (System.nanoTime() - end >= 0) {
                 return false;
@@ -52,12 +52,12 @@ public final class MembershipWait {
         }
     }
 
-    /** One line for each seat that is on its way. */
+    /** Returns one line for each replica move in flight. */
     static List<String> moves(StatusResponse status) {
         NodeNames names = NodeNames.of(status);
         return status.getMovesList().stream()
                 .map(move -> "segment " + (move.getSegment() == 0 ? "meta" : move.getSegment()) + ": "
-                        + side(move.getFrom(), names, "new seat") + " -> " + side(move.getTo(), names, "given up")
+                        + side(move.getFrom(), names, "(added)") + " -> " + side(move.getTo(), names, "(removed)")
                         + ", "
                         + phase(move))
                 .collect(Collectors.toList());
@@ -69,14 +69,14 @@ public final class MembershipWait {
 
     private static String phase(MoveStatus move) {
         return switch (move.getPhase()) {
-            case "PREPARE" -> "1/3 preparing the new member";
-            case "SWITCH" -> "2/3 changing the members";
-            case "RETIRE" -> "3/3 removing the old member";
+            case "PREPARE" -> "1/3 preparing the new replica";
+            case "SWITCH" -> "2/3 changing the Raft configuration";
+            case "RETIRE" -> "3/3 removing the old replica";
             default -> move.getPhase();
         };
     }
 
-    /** What the node leads and could hand over: there are others for it. */
+    /** Counts the segments that the node leads and could transfer to another node. */
     public static int led(StatusResponse status, String nodeId) {
         int led = status.getNodesList().stream()
                 .filter(node -> node.getNodeId().equals(nodeId))
@@ -86,7 +86,10 @@ public final class MembershipWait {
         return led - kept(status, nodeId).size();
     }
 
-    /** What stays with the node: the meta group while it has one member, and everything where there is no other node. */
+    /**
+     * Names the Raft groups whose leadership cannot leave the node: the meta group while it has one voting replica, and
+     * every segment of a one-node cluster.
+     */
     public static List<String> kept(StatusResponse status, String nodeId) {
         return status.getSegmentsList().stream()
                 .filter(segment -> segment.getOwner().equals(nodeId) && segment.getMembersCount() == 1)

@@ -4,15 +4,15 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.cli.command.option.ServerOptions;
 import picocli.CommandLine.Parameters;
 
-/** Which node an order is about. */
+/** The optional argument that names the node for a membership command. */
 final class NodeArgument {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..1",
-            description = "name, id or address; default: the node that answers at --server")
+            description = "Name, id or address of the node. Default: the node that responds at --server.")
     String node = "";
 
-    /** Never nobody's name: a repetition at another node would be about that one. */
+    /** Resolves an omitted argument to a node id first. Otherwise a retry on another node would apply to that node. */
     String name(ServerOptions server) {
         return node.isEmpty() ? server.call(NexusClient::status).getNodeId() : node;
     }

@@ -15,9 +15,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         description = {
-            "Give a dead node up: its seats go to other nodes at once, then it is off the roster. Refused while it answers.",
-            "If it comes back it must start with an empty data directory, as a new node."
-        })
+            "Remove a dead node from the cluster.",
+            "Its replicas are reassigned immediately. The command is refused while the node responds."
+                    + " To return, the node must join as a new one, with an empty data directory."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus remove --dead n2"})
+/** Implements {@code nexus remove}, which removes a dead node from the membership. */
 public final class RemoveCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -25,10 +29,13 @@ public final class RemoveCommand implements Callable<Integer> {
     @Mixin
     RequestIdOption requestId = new RequestIdOption();
 
-    @Parameters(paramLabel = "NODE", description = "name, id or address")
+    @Parameters(paramLabel = "NODE", description = "Name, id or address of the node.")
     String node = "";
 
-    @Option(names = "--dead", required = true, description = "yes, it is dead and its disk will not be used again")
+    @Option(
+            names = "--dead",
+            required = true,
+            description = "Confirm that the node is dead and its disk will not be used again.")
     boolean dead;
 
     @Override
@@ -39,7 +46,8 @@ public final class RemoveCommand implements Callable<Integer> {
         if (server.json()) {
             server.show(change);
         } else {
-            server.print("node " + change.getName() + " is given up; nexus status --watch shows its seats move");
+            server.print("Node " + change.getName()
+                    + " is being removed. Run `nexus status --watch` to follow the replica moves.");
         }
         return ExitCode.OK.code();
     }

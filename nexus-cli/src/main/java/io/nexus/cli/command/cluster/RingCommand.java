@@ -6,6 +6,7 @@ import io.nexus.api.v1.RingSegment;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.RingPicture;
 import io.nexus.cli.output.Table;
 import java.util.HashMap;
@@ -16,7 +17,12 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "ring", description = "The hashring: segments, their members and owners, and the pools on them.")
+/** Implements {@code nexus ring}, which draws the hash ring and lists the placement of each segment. */
+@Command(
+        name = "ring",
+        description = "Show the hash ring: segments, replicas, leaders and pools.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus ring"})
 public final class RingCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -30,8 +36,9 @@ public final class RingCommand implements Callable<Integer> {
         }
         StatusResponse status = server.call(client -> client.status());
         NodeNames names = NodeNames.of(status);
-        server.print("ring version " + ring.getVersion() + ", " + ring.getSegmentCount() + " segments, "
-                + ring.getVirtualNodes() + " virtual nodes per node; clockwise from the top, with the owner's letter");
+        server.print("Ring version " + ring.getVersion() + ": " + Plurals.count(ring.getSegmentCount(), "segment")
+                + ", " + Plurals.count(ring.getVirtualNodes(), "virtual node")
+                + " per node. Segments run clockwise from the top, each with its leader's letter.");
         Map<String, String> letters = letters(status);
         RingPicture.draw(ring.getSegmentsList().stream()
                         .filter(segment -> !isLone(ring, segment))
@@ -53,7 +60,7 @@ public final class RingCommand implements Callable<Integer> {
         for (RingSegment segment : ring.getSegmentsList()) {
             table.row(
                     segment.getSegment(),
-                    isLone(ring, segment) ? "one node alone" : String.format("%016x", segment.getArcStart()),
+                    isLone(ring, segment) ? "single-replica" : String.format("%016x", segment.getArcStart()),
                     segment.getOwner().isEmpty() ? "none" : names.of(segment.getOwner()),
                     segment.getMembersList().stream().map(names::of).collect(Collectors.joining(" ")),
                     segment.getPoolsCount() == 0 ? "-" : String.join(" ", segment.getPoolsList()));

@@ -16,6 +16,7 @@ import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import java.util.ArrayList;
@@ -28,16 +29,24 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "segment", description = "What to do with single segments.", subcommands = SegmentCommand.Recover.class)
+/** Implements {@code nexus segment recover}, which plans or runs disaster recovery and prints its events. */
+@Command(
+        name = "segment",
+        description = "Recover segments that have lost their quorum.",
+        subcommands = SegmentCommand.Recover.class,
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus segment recover"})
 public final class SegmentCommand {
 
     @Command(
             name = "recover",
             description = {
-                "Goes on with segments that lost the majority of their members for good, from the best copy that is left;"
-                        + " segment 0 is the meta group.",
-                "Without --execute it only shows what each node has and what would be done. Read docs/operations/disaster-recovery.md first."
-            })
+                "Rebuild segments that permanently lost their quorum.",
+                "Each segment continues from its best surviving replica. Without --execute, the command"
+                        + " only shows the replicas and the plan. Read docs/operations/disaster-recovery.md first."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus segment recover", "  nexus segment recover 3 --execute --accept-data-loss"})
     static final class Recover implements Callable<Integer> {
         private static final long MINUTES = 30;
 
@@ -47,21 +56,21 @@ public final class SegmentCommand {
         @Parameters(
                 paramLabel = "SEGMENT",
                 arity = "0..*",
-                description = "number of a segment, 0 for the meta group. Default: all that lost their majority")
+                description = "Segment number; 0 is the meta group. Default: all segments that lost their quorum.")
         List<Integer> segments = new ArrayList<>();
 
-        @Option(names = "--execute", description = "do it, and not only show it")
+        @Option(names = "--execute", description = "Carry out the recovery.")
         boolean execute;
 
         @Option(
                 names = "--accept-data-loss",
-                description = "also where something that was acknowledged may be missing: it says what")
+                description = "Proceed even if acknowledged writes may be lost. The plan lists the risks.")
         boolean acceptDataLoss;
 
         @Option(
                 names = "--source",
                 paramLabel = "NODE",
-                description = "go on from the copy of this node, by name or id")
+                description = "Continue from the replica on this node, given by name or id.")
         String source = "";
 
         private boolean lost;
@@ -75,13 +84,16 @@ public final class SegmentCommand {
                 throw failure(e);
             }
             if (!server.json() && !execute && lost) {
-                server.print("\nNothing was changed. To do it: --execute"
-                        + " (and --accept-data-loss where something may be missing).");
+                server.print(
+                        "\nNothing was changed. To recover, add --execute, and --accept-data-loss if data may be missing.");
             }
             return hopeless ? ExitCode.REFUSED.code() : ExitCode.OK.code();
         }
 
-        /** Asks the first node that answers: once it has begun, only people say whether another one should go on. */
+        /**
+         * Runs the recovery on the first node that responds. It never fails over once started: the operator decides
+         * whether another node should continue.
+         */
         private void recover() {
             ManagedChannel channel = NodeChannel.open(
                     server.servers,
@@ -162,7 +174,7 @@ public final class SegmentCommand {
             }
             server.show(table);
             if (survey.getMembersCount() > 0) {
-                server.print("  would go on from " + survey.getSource() + " on "
+                server.print("  would continue from " + survey.getSource() + ", with voting replicas on "
                         + String.join(", ", survey.getMembersList()));
             }
             for (LogTail tail : survey.getTailsList()) {
@@ -180,10 +192,10 @@ public final class SegmentCommand {
         }
 
         private void print(RecoveryResult result) {
-            server.print(name(result.getSegment()) + ": goes on as incarnation " + result.getIncarnation() + "; "
-                    + result.getKept() + " allocations kept, " + result.getAdopted() + " adopted, "
+            server.print(name(result.getSegment()) + ": recovered as incarnation " + result.getIncarnation() + "; "
+                    + Plurals.count(result.getKept(), "allocation") + " kept, " + result.getAdopted() + " adopted, "
                     + result.getQuarantined() + " quarantined, " + result.getCollided() + " collided, "
-                    + result.getUnplaced() + " without a place; report on that node: " + result.getReport());
+                    + result.getUnplaced() + " unplaced; report on the responding node: " + result.getReport());
         }
     }
 }

@@ -32,8 +32,11 @@ import picocli.CommandLine.Spec;
         name = "serve",
         description = {
             "Run a node in the foreground until SIGTERM.",
-            "Without configuration it is a one-node Nexus with its data in ./nexus-data."
-        })
+            "Without a configuration, it runs a one-node cluster with its data in ./nexus-data."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus serve", "  nexus serve --config /etc/nexus/nexus.yaml --check-config"})
+/** Implements {@code nexus serve}, which loads the configuration and runs a node in this process. */
 public final class ServeCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(ServeCommand.class);
     private static final long STOP_MILLIS = 35_000;
@@ -42,11 +45,11 @@ public final class ServeCommand implements Callable<Integer> {
             names = {"-c", "--config"},
             paramLabel = "FILE",
             description =
-                    "YAML configuration; default: $NEXUS_CONFIG, or none. Every key has an environment variable too")
+                    "YAML configuration. Every key also has an environment variable. Default: $NEXUS_CONFIG, or none.")
     @Nullable
     Path file;
 
-    @Option(names = "--check-config", description = "say what is wrong with the configuration, and do not start")
+    @Option(names = "--check-config", description = "Validate and print the configuration, then exit.")
     boolean checkOnly;
 
     @Spec
@@ -63,9 +66,9 @@ public final class ServeCommand implements Callable<Integer> {
         return serve(configuration(file));
     }
 
-    /** Runs until the process is told to stop. */
+    /** Runs a node until the JVM shuts down. */
     static int serve(NodeConfig config) throws InterruptedException {
-        // gRPC writes to the JVM's own log, which has other lines, and levels that nobody sets.
+        // gRPC logs through java.util.logging. Route it to SLF4J, so that one format and level apply.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         NexusNode node = new NexusNode(config, Version.number(), machineName(), ServeCommand::fatal);
@@ -86,21 +89,26 @@ public final class ServeCommand implements Callable<Integer> {
         return ExitCode.OK.code();
     }
 
-    /** One sentence and the code that says whether a restart may help; what is none of these is a bug of ours. */
+    /**
+     * Maps a startup failure to a message and an exit code that tells a supervisor whether a restart may help. Any
+     * other failure is a bug and keeps its stack trace.
+     */
     public static RuntimeException refused(Exception failure) {
         String why = String.valueOf(failure.getMessage());
         if (failure instanceof DataDirectoryException refused) {
             return new CommandException(exitCode(refused), why);
         }
         if (failure instanceof UncheckedIOException unchecked) {
-            return new CommandException(ExitCode.STORAGE, "cannot start: " + why + ": " + unchecked.getCause());
+            return new CommandException(
+                    ExitCode.STORAGE, "The node cannot start: " + why + ": " + unchecked.getCause());
         }
         if (failure instanceof StorageFailure) {
             Throwable cause = failure.getCause();
-            return new CommandException(ExitCode.STORAGE, "cannot start: " + why + (cause == null ? "" : ": " + cause));
+            return new CommandException(
+                    ExitCode.STORAGE, "The node cannot start: " + why + (cause == null ? "" : ": " + cause));
         }
         if (failure instanceof IOException) {
-            return new CommandException(ExitCode.REFUSED, "cannot start: " + why);
+            return new CommandException(ExitCode.REFUSED, "The node cannot start: " + why);
         }
         return failure instanceof RuntimeException bug ? bug : new IllegalStateException(failure);
     }
@@ -109,7 +117,9 @@ public final class ServeCommand implements Callable<Integer> {
         return refused.isConfigurationError() ? ExitCode.USAGE : ExitCode.STORAGE;
     }
 
-    /** Ratis can wait for ever when it is closed in an unlucky moment; what was acknowledged is on disk anyway. */
+    /**
+     * Closes the node with a timeout, because Ratis can hang while closing. Acknowledged writes are already on disk.
+     */
     private static void stop(NexusNode node) {
         Thread closing = new Thread(node::close, "nexus-close");
         closing.setDaemon(true);
@@ -120,25 +130,29 @@ public final class ServeCommand implements Callable<Integer> {
             Thread.currentThread().interrupt();
         }
         if (closing.isAlive()) {
-            LOG.atError().log("the orderly stop takes too long, ending the process");
+            LOG.atError().log("Graceful shutdown timed out; halting the process");
             Runtime.getRuntime().halt(ExitCode.FAILED.code());
         }
     }
 
-    /** Of a node that is about to run: the log says what it is. */
+    /** Loads and logs the configuration of a node that is about to start. */
     static NodeConfig configuration(@Nullable Path file) {
         return configuration(file, values -> LOG.atInfo().log(values));
     }
 
-    /** @param shown gets the configuration in effect, as text */
+    /**
+     * Loads the configuration.
+     *
+     * @param shown receives the effective configuration as text
+     */
     private static NodeConfig configuration(@Nullable Path file, Consumer<String> shown) {
         ConfigLoader.Loaded loaded = ConfigLoader.load(file, System.getenv(), machineName());
         loaded.warnings().forEach(warning -> LOG.atWarn().log(warning));
         if (loaded.config() == null) {
             throw new CommandException(
-                    ExitCode.USAGE, "the configuration is wrong:\n  " + String.join("\n  ", loaded.errors()));
+                    ExitCode.USAGE, "The configuration is invalid:\n  " + String.join("\n  ", loaded.errors()));
         }
-        StringBuilder values = new StringBuilder("configuration in effect:");
+        StringBuilder values = new StringBuilder("Effective configuration:");
         loaded.settings()
                 .forEach(setting -> values.append("\n  ")
                         .append(setting.key())
@@ -159,14 +173,17 @@ public final class ServeCommand implements Callable<Integer> {
         }
     }
 
-    /** A node that cannot keep its word stops at once: no orderly end can be trusted now, and none is needed. */
+    /**
+     * Halts the JVM after a fatal error. A graceful shutdown cannot be trusted in that state, and durability does not
+     * depend on one.
+     */
     private static void fatal(String what, Throwable cause) {
         if (cause instanceof JoinRefusedException || cause instanceof DataDirectoryException) {
             ExitCode code = cause instanceof DataDirectoryException refused ? exitCode(refused) : ExitCode.REFUSED;
-            LOG.atError().log("{} This node stops (exit code {}).", what, code.code());
+            LOG.atError().log("{} The node stops with exit code {}", what, code.code());
             Runtime.getRuntime().halt(code.code());
         }
-        LOG.atError().setCause(cause).log("{} This node stops itself (exit code {}).", what, ExitCode.STORAGE.code());
+        LOG.atError().setCause(cause).log("{} The node stops with exit code {}", what, ExitCode.STORAGE.code());
         Runtime.getRuntime().halt(ExitCode.STORAGE.code());
     }
 }

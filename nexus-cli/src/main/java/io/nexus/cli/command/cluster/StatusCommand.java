@@ -18,7 +18,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
-        description = "The cluster as one node sees it: nodes, segments, how fresh. Exit code 5 while it is not ready.")
+        description = {
+            "Show nodes, segments and staleness as one node sees them.",
+            "Exits with code 5 while the node is not ready."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus status --wait 30", "  nexus status --server n2.example.net:9000 --watch"})
+/** Implements {@code nexus status}, which prints one node's view of the cluster. */
 public final class StatusCommand implements Callable<Integer> {
     private static final int ID_SHOWN = 8;
     private static final long POLL_NANOS = 200_000_000;
@@ -28,10 +34,13 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description = "wait so long at most until the node is ready")
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description = "Maximum time to wait for the node to become ready, in seconds.")
     double waitSeconds;
 
-    @Option(names = "--watch", description = "show it again and again until interrupted, with the seats that move")
+    @Option(names = "--watch", description = "Refresh every second until interrupted.")
     boolean watch;
 
     @Override
@@ -52,7 +61,7 @@ public final class StatusCommand implements Callable<Integer> {
         return status.getReady() ? ExitCode.OK.code() : ExitCode.UNAVAILABLE.code();
     }
 
-    /** A node that does not answer for a moment is no reason to stop watching. */
+    /** Prints one refresh of {@code --watch}. A failed call is reported, and the watch continues. */
     private void show() {
         try {
             StatusResponse status = server.call(client -> client.status());
@@ -63,7 +72,7 @@ public final class StatusCommand implements Callable<Integer> {
             server.print(Colors.detect().on() ? CLEAR : "");
             print(status);
         } catch (NexusClientException e) {
-            server.print("no answer: " + e.getMessage());
+            server.print("No response: " + e.getMessage());
         }
     }
 
@@ -84,14 +93,14 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    /** Enough to know a node by that logs and answers name with its whole id. */
+    /** Returns a prefix of the id that is long enough to find the node in logs and responses. */
     private static String shortened(String nodeId) {
         return nodeId.substring(0, Math.min(ID_SHOWN, nodeId.length()));
     }
 
     private void print(StatusResponse status) {
         NodeNames names = NodeNames.of(status);
-        server.print("cluster " + (status.getClusterId().isEmpty() ? "not formed yet" : status.getClusterId())
+        server.print("cluster " + (status.getClusterId().isEmpty() ? "not bootstrapped yet" : status.getClusterId())
                 + ", seen from " + names.of(status.getNodeId())
                 + ", nexus " + status.getVersion());
         status.getNotReadyBecauseList().forEach(reason -> server.print("not ready: " + reason));

@@ -17,12 +17,20 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "token",
-        description = "Tokens with which new nodes join the cluster.",
-        subcommands = TokenCommand.Create.class)
+        description = "Create join tokens for new nodes.",
+        subcommands = TokenCommand.Create.class,
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus token create"})
+/** Implements {@code nexus token create}, which prints a join token and the matching {@code nexus join} command. */
 public final class TokenCommand {
     @Command(
             name = "create",
-            description = "Make a token that lets one new node join. It is shown once and kept nowhere.")
+            description = {
+                "Create a join token for one new node.",
+                "The token is shown once and cannot be retrieved later."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus token create --ttl 600"})
     public static final class Create implements Callable<Integer> {
         private static final Pattern ONLY_HERE = Pattern.compile("127\\.|localhost:|\\[::1]|0\\.0\\.0\\.0:|\\[::]");
 
@@ -33,7 +41,7 @@ public final class TokenCommand {
                 names = "--ttl",
                 paramLabel = "SECONDS",
                 defaultValue = "3600",
-                description = "how long it is good. Default: ${DEFAULT-VALUE}")
+                description = "Lifetime of the token. Default: ${DEFAULT-VALUE}.")
         long ttlSeconds;
 
         @Override
@@ -49,14 +57,17 @@ public final class TokenCommand {
             } else {
                 server.print(created.getToken());
                 server.err()
-                        .println("good for one node until " + Instant.ofEpochMilli(created.getExpiresAtMs())
-                                + "; on the new node: nexus join " + address + " --token TOKEN");
+                        .println("The token admits one node until " + Instant.ofEpochMilli(created.getExpiresAtMs())
+                                + ". On the new node, run `nexus join " + address + " --token TOKEN`.");
                 server.err().flush();
             }
             return ExitCode.OK.code();
         }
 
-        /** Where another machine finds the node that answered: not what this one calls it, which may be loopback. */
+        /**
+         * Returns the address at which another machine reaches the responding node. A loopback or wildcard host is
+         * replaced with the placeholder {@code HOST}.
+         */
         public static String fromElsewhere(StatusResponse status) {
             String address = status.getNodesList().stream()
                     .filter(node -> node.getNodeId().equals(status.getNodeId()))

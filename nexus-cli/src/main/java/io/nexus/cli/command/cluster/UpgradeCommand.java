@@ -26,9 +26,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description = "Show or finalize a rolling upgrade.",
-        subcommands = {UpgradeCommand.Show.class, UpgradeCommand.Finalize.class})
+        subcommands = {UpgradeCommand.Show.class, UpgradeCommand.Finalize.class},
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus upgrade status", "  nexus upgrade finalize"})
+/** Implements the subcommands of {@code nexus upgrade}, which show and raise the cluster's feature level. */
 public final class UpgradeCommand {
-    @Command(name = "status", description = "Show the cluster's feature level and the level that each node supports.")
+    @Command(
+            name = "status",
+            description = "Show the feature level of the cluster and of each node.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus upgrade status"})
     static final class Show implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -67,9 +74,11 @@ public final class UpgradeCommand {
     @Command(
             name = "finalize",
             description = {
-                "Raise the feature level once every node runs the new version.",
+                "Raise the feature level once every node is upgraded.",
                 "No node can be rolled back afterwards."
-            })
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus upgrade finalize"})
     static final class Finalize implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -79,7 +88,7 @@ public final class UpgradeCommand {
                 paramLabel = "SECONDS",
                 defaultValue = "30",
                 description =
-                        "Maximum time to wait until every node has stored the new level. Default: ${DEFAULT-VALUE}")
+                        "Maximum time to wait until every node has stored the new level. Default: ${DEFAULT-VALUE}.")
         double waitSeconds;
 
         @Override

@@ -17,6 +17,7 @@ import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
 import java.util.ArrayList;
@@ -35,10 +36,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "verify",
         description = {
-            "Has every node audit all that it keeps, and compares the nodes' copies; says what was compared and what could not"
-                    + " be reached. Safe while the cluster serves.",
-            "Exit code 8 if something that must never be was found, 5 if not everything could be compared."
-        })
+            "Audit all replicas and compare them across nodes.",
+            "It is safe to run while the cluster serves. Exits with code 8 if an invariant is violated,"
+                    + " and with code 5 if some replicas could not be compared."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus verify", "  nexus verify --segment 0,3"})
+/** Implements {@code nexus verify}, which runs a cluster-wide audit and prints its report. */
 public final class VerifyCommand implements Callable<Integer> {
     private static final int SHOWN_MAX = 20;
     private static final int ALL = -1;
@@ -50,14 +54,14 @@ public final class VerifyCommand implements Callable<Integer> {
             names = "--segment",
             split = ",",
             paramLabel = "N",
-            description = "only these segments, 0 is the meta group; repeatable. Default: all")
+            description = "Verify only this segment; 0 is the meta group. Repeatable. Default: all.")
     List<Integer> segments = List.of();
 
     @Option(
             names = "--limit-minutes",
             paramLabel = "MINUTES",
             defaultValue = "60",
-            description = "give up after this time; large clusters read for minutes. Default: ${DEFAULT-VALUE}")
+            description = "Timeout for the audit, which takes minutes on a large cluster. Default: ${DEFAULT-VALUE}.")
     long limitMinutes;
 
     private @Nullable ProgressBar bar;
@@ -74,7 +78,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 .code();
     }
 
-    /** Of the first node that answers. */
+    /** Runs the audit through the first node that is available. */
     private VerifyReport report() {
         StatusRuntimeException last = null;
         for (String address : server.servers) {
@@ -104,7 +108,7 @@ public final class VerifyCommand implements Callable<Integer> {
             }
             progress(answer.getProgress());
         }
-        throw new CommandException(ExitCode.FAILED, "the node ended the call without a report");
+        throw new CommandException(ExitCode.FAILED, "The node ended the call without a report.");
     }
 
     private void progress(VerifyProgress progress) {
@@ -116,9 +120,9 @@ public final class VerifyCommand implements Callable<Integer> {
             shown = new ProgressBar(server.err(), System.console() != null, "audits", progress.getAudits());
             bar = shown;
         }
-        shown.at(progress.getAuditsDone(), progress.getRows() + " rows");
+        shown.at(progress.getAuditsDone(), Plurals.count(progress.getRows(), "row"));
         if (progress.getAuditsDone() == progress.getAudits()) {
-            shown.done(progress.getRows() + " rows");
+            shown.done(Plurals.count(progress.getRows(), "row"));
         }
     }
 
@@ -131,8 +135,6 @@ public final class VerifyCommand implements Callable<Integer> {
         String said = status.getDescription();
         return new CommandException(code, said == null ? status.getCode().name() : said);
     }
-
-    /* --------------- for people --------------- */
 
     private void print(VerifyReport report) {
         Map<Integer, List<SegmentAudit>> bySegment = new TreeMap<>();
@@ -168,19 +170,19 @@ public final class VerifyCommand implements Callable<Integer> {
                 .filter(compared -> !compared.getEqual())
                 .forEach(this::printDifference);
         report.getNotComparedList().forEach(this::printMissing);
+        int replicas = report.getComparisonsList().stream()
+                .mapToInt(CopyComparison::getCopiesCount)
+                .sum();
         server.print(String.format(
-                "%s: %d nodes, %d segments, %d rows (%d bytes), %d index entries, %d units of allocators, %d copies"
-                        + " compared with each other, in %.1f s",
-                report.getClean() ? "no violations" : report.getViolations() + " violations",
-                report.getNodes(),
-                report.getSegments(),
-                report.getRows(),
-                report.getBytes(),
-                report.getIndexEntries(),
-                report.getAllocatorUnits(),
-                report.getComparisonsList().stream()
-                        .mapToInt(CopyComparison::getCopiesCount)
-                        .sum(),
+                "%s: %s, %s, %s (%s), %s, %s, %s compared, in %.1f s",
+                report.getClean() ? "no violations" : Plurals.count(report.getViolations(), "violation"),
+                Plurals.count(report.getNodes(), "node"),
+                Plurals.count(report.getSegments(), "segment"),
+                Plurals.count(report.getRows(), "row"),
+                Plurals.count(report.getBytes(), "byte"),
+                Plurals.count(report.getIndexEntries(), "index entry", "index entries"),
+                Plurals.count(report.getAllocatorUnits(), "allocator unit"),
+                Plurals.count(replicas, "replica"),
                 report.getMillis() / 1e3));
     }
 
@@ -201,7 +203,7 @@ public final class VerifyCommand implements Callable<Integer> {
             return;
         }
         server.print("segment " + audit.getSegment() + " on " + audit.getNodeId() + " at " + audit.getIncarnation()
-                + "." + audit.getSeq() + ": " + audit.getViolationCount() + " violations"
+                + "." + audit.getSeq() + ": " + Plurals.count(audit.getViolationCount(), "violation")
                 + (audit.getAction().isEmpty() ? "" : "; " + audit.getAction()));
         for (Violation violation :
                 audit.getViolationsList().stream().limit(SHOWN_MAX).toList()) {
@@ -211,9 +213,9 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private void printDifference(CopyComparison compared) {
         server.print("segment " + compared.getSegment() + " at " + compared.getIncarnation() + "." + compared.getSeq()
-                + ": the copies differ");
+                + ": the replicas differ");
         for (CopyDigest copy : compared.getCopiesList()) {
-            server.print("  " + copy.getNodeId() + " has " + copy.getDigest());
+            server.print("  " + copy.getNodeId() + " has digest " + copy.getDigest());
         }
     }
 

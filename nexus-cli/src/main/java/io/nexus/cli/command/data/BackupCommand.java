@@ -30,22 +30,28 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Copies all segments of a cluster that goes on serving into a new directory, each as of one position.",
-            "Reads the copies of the node that is asked, its records (subscribers, sessions, devices) too."
-        })
+            "Back up a running cluster into a new directory.",
+            "The backup reads the replicas of one node, each at a single position, and its subscriber,"
+                    + " session and device records."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus backup /backups/monday", "  nexus backup /backups/tuesday --since /backups/monday"})
+/**
+ * Implements {@code nexus backup}, and provides the connection and error handling that {@code nexus restore} shares.
+ */
 public final class BackupCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "DIR", description = "directory to make")
+    @Parameters(paramLabel = "DIR", description = "Directory to create.")
     @Nullable
     Path directory;
 
     @Option(
             names = "--since",
             paramLabel = "DIR",
-            description =
-                    "an earlier backup beside it: keep only what changed since; needed for a restore from then on")
+            description = "Store only the changes since this backup, which must have the same parent directory. A"
+                    + " restore then needs both.")
     @Nullable
     Path since;
 
@@ -53,11 +59,11 @@ public final class BackupCommand implements Callable<Integer> {
             names = "--max-age",
             paramLabel = "SECONDS",
             defaultValue = "60",
-            description = "no backup if the node's copy of a segment may be older: it is cut off, or the segment has no"
-                    + " owner. Default: ${DEFAULT-VALUE}")
+            description = "Fail if a replica may be staler than this, as on a partitioned node or without a leader."
+                    + " Default: ${DEFAULT-VALUE}.")
     long maxAgeSeconds;
 
-    @Option(names = "--any-age", description = "take what the node has, however old it is")
+    @Option(names = "--any-age", description = "Accept replicas of any staleness.")
     boolean anyAge;
 
     @Override
@@ -100,7 +106,7 @@ public final class BackupCommand implements Callable<Integer> {
                     records.file() == null ? "as before" : records.written());
         }
         server.show(table);
-        server.print("in " + target.toAbsolutePath().normalize());
+        server.print("The backup is in " + target.toAbsolutePath().normalize());
         return ExitCode.OK.code();
     }
 
@@ -108,7 +114,9 @@ public final class BackupCommand implements Callable<Integer> {
         return millis == null || millis < 0 ? "unknown" : millis + " ms";
     }
 
-    /** Draws on standard error, so that the answer can be redirected. */
+    /**
+     * A progress bar that is created on the first update. It draws on standard error, so the result can be redirected.
+     */
     static final class Bar implements BackupRun.Progress {
         private final ServerOptions server;
         private final String label;
@@ -136,7 +144,7 @@ public final class BackupCommand implements Callable<Integer> {
         T with(BackupServiceBlockingStub node) throws IOException;
     }
 
-    /** With the first node that answers. */
+    /** Runs the work against the first node that responds. */
     static <T> T on(ServerOptions server, Work<T> work) throws IOException {
         return told(() -> {
             ManagedChannel channel = NodeChannel.open(
@@ -156,7 +164,7 @@ public final class BackupCommand implements Callable<Integer> {
         T run() throws IOException;
     }
 
-    /** What goes wrong becomes a sentence and an exit code. */
+    /** Runs the job, and turns a backup or gRPC failure into a {@link CommandException}. */
     static <T> T told(Job<T> job) throws IOException {
         try {
             return job.run();

@@ -9,6 +9,7 @@ import io.nexus.api.v1.Pool;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.Export;
@@ -34,9 +35,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "export",
         description = {
-            "Write pools with all their terms, reservations and allocations, as JSON lines or CSV, for nexus import and",
-            "other tools. A CSV has one kind of line: allocations, or what is asked for. Any node answers, from its own store."
-        })
+            "Export pools, reservations and allocations.",
+            "The output is JSON lines or CSV, for `nexus import` or other tools. A CSV file holds one"
+                    + " kind of row, allocations by default. Any node answers from its own replicas."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus export --to nexus.jsonl", "  nexus export --pool homes --format csv"})
+/** Implements {@code nexus export}, which writes pools, reservations and allocations as JSON lines or CSV. */
 public final class ExportCommand implements Callable<Integer> {
     private static final int CATALOGUE = 0;
 
@@ -46,28 +51,28 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
-            description = "only this pool; repeatable")
+            description = "Export only this pool. Repeatable.")
     List<String> pools = new ArrayList<>();
 
     @Option(
             names = {"-f", "--format"},
             paramLabel = "FORMAT",
             defaultValue = "jsonl",
-            description = "jsonl or csv. Default: ${DEFAULT-VALUE}")
+            description = "Output format: jsonl or csv. Default: ${DEFAULT-VALUE}.")
     Export.Format format = Export.Format.jsonl;
 
     @ArgGroup
     Only only = new Only();
 
-    /** One kind of lines. */
+    /** The mutually exclusive options that restrict the export to one kind of row. */
     static final class Only {
-        @Option(names = "--pools-only", description = "only pools")
+        @Option(names = "--pools-only", description = "Export only pools.")
         boolean pools;
 
-        @Option(names = "--reservations-only", description = "only reservations")
+        @Option(names = "--reservations-only", description = "Export only reservations.")
         boolean reservations;
 
-        /** Of a CSV, or where it is asked for. */
+        /** Returns the kind of row for a CSV file or a restricted export. */
         private Export.Kind kind() {
             return pools ? Export.Kind.POOL : reservations ? Export.Kind.RESERVATION : Export.Kind.ALLOCATION;
         }
@@ -81,7 +86,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "FILE",
-            description = "write this file, which is replaced when everything is written. Default: standard output")
+            description = "Output file, which is replaced only when the export is complete. Default: standard output.")
     @Nullable
     Path to;
 
@@ -89,9 +94,8 @@ public final class ExportCommand implements Callable<Integer> {
             names = "--max-age",
             paramLabel = "SECONDS",
             defaultValue = "60",
-            description =
-                    "end with exit code 5 where what a node has may be older; 0: whatever its age, also if it is not"
-                            + " known. Default: ${DEFAULT-VALUE}")
+            description = "Exit with code 5 if the node's data may be staler than this; 0 accepts any staleness, even"
+                    + " an unknown one. Default: ${DEFAULT-VALUE}.")
     long maxAgeSeconds;
 
     @Override
@@ -123,7 +127,7 @@ public final class ExportCommand implements Callable<Integer> {
                 .toList();
         for (String id : pools) {
             if (found.stream().noneMatch(pool -> pool.getSpec().getId().equals(id))) {
-                throw new CommandException(ExitCode.NOT_FOUND, "there is no pool " + id);
+                throw new CommandException(ExitCode.NOT_FOUND, "Pool " + id + " does not exist.");
             }
         }
         Set<Integer> segments = found.stream().map(Pool::getSegment).collect(Collectors.toSet());
@@ -133,15 +137,15 @@ public final class ExportCommand implements Callable<Integer> {
         return found;
     }
 
-    /** A node that starts, or is cut off, must not replace a good file by what little it knows. */
+    /** Keeps a starting or partitioned node from replacing a good export with incomplete data. */
     private void requireFresh(List<AsOf> asOf) {
         for (AsOf one : asOf) {
             long millis = one.getStalenessMs();
             if (maxAgeSeconds > 0 && (millis < 0 || millis > TimeUnit.SECONDS.toMillis(maxAgeSeconds))) {
                 throw new CommandException(
                         ExitCode.UNAVAILABLE,
-                        "what the node has is " + (millis < 0 ? "of unknown age" : millis / 1_000 + " s old")
-                                + ": ask another one with --server, or take it as it is with --max-age 0");
+                        "The node's data is " + (millis < 0 ? "of unknown age" : millis / 1_000 + " s old")
+                                + ". Use another node with --server, or accept the data with --max-age 0.");
             }
         }
     }
@@ -182,7 +186,7 @@ public final class ExportCommand implements Callable<Integer> {
             }
         }
         if (bar != null) {
-            bar.done(rate(export.lines(), bar) + ", " + export.lines() + " lines");
+            bar.done(rate(export.lines(), bar) + ", " + Plurals.count(export.lines(), "line"));
         }
     }
 

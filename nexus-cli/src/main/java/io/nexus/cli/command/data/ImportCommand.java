@@ -8,6 +8,7 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.transfer.ImportFile;
@@ -45,11 +46,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Read pools, reservations and allocations from JSON lines or CSV, and say what is new, unchanged and",
-            "conflicting;",
-            "with --apply give what is new. Everything is checked before anything is done, and the command may be",
-            "interrupted and run again: what was given is found unchanged."
-        })
+            "Import pools, reservations and allocations from a file.",
+            "The command validates the whole JSON lines or CSV file and counts new, unchanged and"
+                    + " conflicting rows. Only --apply changes the cluster. An interrupted import can be run"
+                    + " again."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus import nexus.jsonl", "  nexus import leases.csv --pool homes --zone UTC --apply"})
+/** Implements {@code nexus import}: it validates a file, compares it with the cluster and optionally applies it. */
 public final class ImportCommand implements Callable<Integer> {
     private static final int PROBLEMS_SHOWN = 20;
 
@@ -58,47 +62,45 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "what nexus export writes, or a CSV of another tool with a line of names; -: standard input")
+            description = "Output of `nexus export`, or a CSV file with a header line; - reads standard input.")
     String file = "";
 
-    @Option(names = "--apply", description = "do it; without, nothing is changed")
+    @Option(names = "--apply", description = "Apply the changes. Without it, the import is a dry run.")
     boolean apply;
 
-    @Option(names = "--drain", description = "also drain pools that drain in the file and are open here")
+    @Option(names = "--drain", description = "Also drain existing pools that the file marks as draining.")
     boolean drain;
 
     @Option(
             names = "--map",
             split = ",",
-            paramLabel = "OURS=THEIRS",
-            description = "what the file calls a column, for example ip=framedipaddress,subscriber_id=username")
+            paramLabel = "FIELD=COLUMN",
+            description = "Map Nexus fields to the file's columns, such as ip=framedipaddress,subscriber_id=username.")
     Map<String, String> columns = new LinkedHashMap<>();
 
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
-            description = "of rows that name no pool")
+            description = "Pool for rows that name none.")
     String pool = "";
 
-    @Option(names = "--skip-free", description = "rows without a subscriber are free addresses, not mistakes")
+    @Option(names = "--skip-free", description = "Skip rows without a subscriber instead of rejecting them.")
     boolean skipFree;
 
-    @Option(
-            names = "--reservations",
-            description = "the rows of a CSV say for whom addresses are reserved, not who has them")
+    @Option(names = "--reservations", description = "Read the CSV rows as reservations instead of allocations.")
     boolean reservations;
 
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
-            description = "of times that do not say theirs: Europe/Berlin, UTC or +01:00")
+            description = "Time zone for times without an offset, such as Europe/Berlin, UTC or +01:00.")
     @Nullable
     ZoneId zone;
 
     @Option(
             names = "--conflicts",
             paramLabel = "FILE",
-            description = "write the conflicting rows there, as CSV. Default: FILE.conflicts.csv, if there are any")
+            description = "CSV file for conflicting rows, if there are any. Default: FILE.conflicts.csv.")
     @Nullable
     Path conflicts;
 
@@ -106,7 +108,7 @@ public final class ImportCommand implements Callable<Integer> {
             names = "--in-flight",
             paramLabel = "N",
             defaultValue = "1024",
-            description = "requests at one time. Default: ${DEFAULT-VALUE}")
+            description = "Maximum number of requests in flight. Default: ${DEFAULT-VALUE}.")
     int inFlight;
 
     @Override
@@ -137,20 +139,24 @@ public final class ImportCommand implements Callable<Integer> {
                 new ImportFile(new ImportFile.Settings(columns, pool, skipFree, reservations, zone), existing);
         try (InputStream bytes = file.equals("-") ? System.in : Files.newInputStream(Path.of(file));
                 BufferedReader in = new BufferedReader(new InputStreamReader(
-                        bytes, StandardCharsets.UTF_8.newDecoder()))) { // which passes nothing over
+                        bytes, StandardCharsets.UTF_8.newDecoder()))) { // Rejects malformed input.
             read.read(in);
         } catch (CharacterCodingException e) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "the file is not UTF-8: convert it with iconv, for example iconv -f WINDOWS-1252 -t UTF-8; nothing was done");
+                    "The file is not UTF-8, so nothing was imported. Convert it, for example with `iconv -f"
+                            + " WINDOWS-1252 -t UTF-8`.");
         } catch (java.nio.file.NoSuchFileException e) {
-            throw new CommandException(ExitCode.USAGE, "there is no file " + file);
+            throw new CommandException(ExitCode.USAGE, "The file " + file + " does not exist.");
         }
         if (read.problemCount() > 0) {
             read.problems().stream()
                     .limit(PROBLEMS_SHOWN)
                     .forEach(problem -> cluster.err().println(problem));
-            throw new CommandException(ExitCode.USAGE, read.problemCount() + " lines are wrong; nothing was done");
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "The file has " + Plurals.count(read.problemCount(), "invalid line")
+                            + ", so nothing was imported.");
         }
         return read;
     }
@@ -199,7 +205,7 @@ public final class ImportCommand implements Callable<Integer> {
                         counts.getOrDefault(State.CONFLICTING, 0L),
                         counts.getOrDefault(State.ENDED, 0L)));
         if (read.skipped() > 0) {
-            cluster.print(read.skipped() + " rows without a subscriber were passed over");
+            cluster.print("Skipped " + Plurals.count(read.skipped(), "row") + " without a subscriber.");
         }
         pools.conflicts().forEach(cluster::print);
         reserved.conflicts().stream().limit(PROBLEMS_SHOWN).forEach(cluster::print);
@@ -208,7 +214,7 @@ public final class ImportCommand implements Callable<Integer> {
             writeConflicts(read.rows());
         }
         if (!apply) {
-            cluster.print("nothing was changed: do it with --apply");
+            cluster.print("Nothing was changed. Add --apply to import the new rows.");
         }
         return isConflict
                         || !pools.conflicts().isEmpty()
@@ -231,7 +237,7 @@ public final class ImportCommand implements Callable<Integer> {
                             row.reason(),
                             row.detail()))));
         });
-        cluster.print("conflicting rows are in " + to);
+        cluster.print("The conflicting rows are in " + to);
     }
 
     private static <T> T join(CompletableFuture<T> asked) {

@@ -7,6 +7,7 @@ import io.nexus.cli.backup.RestoreRun;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import java.io.IOException;
@@ -24,53 +25,57 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Brings a backup back into an empty cluster, or one pool of it into a running one, after checking it.",
-            "Everything comes back: who has what and who had it, what is held or rests, reservations, groups, ISPs, records.",
-            "What is newer than the backup stays, and is named."
-        })
+            "Restore a backup, or one pool from it.",
+            "The backup is verified first. A full restore needs an empty cluster, and covers"
+                    + " allocations, holds, quarantines, history, reservations, pool groups, ISPs and records.",
+            "Data that is newer than the backup is kept and reported as a conflict."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus restore /backups/tuesday --check", "  nexus restore /backups/tuesday --pool homes"})
+/** Implements {@code nexus restore}, which verifies a backup and restores all or part of it. */
 public final class RestoreCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "DIR", description = "directory of a backup; those that it builds on lie beside it")
+    @Parameters(
+            paramLabel = "DIR",
+            description = "Backup directory. Its base backups must have the same parent directory.")
     @Nullable
     Path directory;
 
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
-            description = "only this pool, which the cluster must not have")
+            description = "Restore only this pool, which must not exist in the cluster.")
     @Nullable
     String pool;
 
     @Option(
             names = "--again",
-            description = "also where pools exist: enter what they lack, name what contradicts; goes on with a restore"
-                    + " that broke off")
+            description = "Resume an interrupted restore, or merge into existing pools and report the conflicts.")
     boolean again;
 
     @Option(
             names = "--lost-records",
-            description =
-                    "only records (subscribers, sessions, devices), though they came back from this backup before; what was"
-                            + " deleted since may be there again")
+            description = "Restore only subscriber, session and device records, even if this backup was restored"
+                    + " before. Records deleted since may reappear.")
     boolean lostRecords;
 
-    @Option(names = "--check", description = "only read the backup, and say whether it is whole")
+    @Option(names = "--check", description = "Only verify the backup.")
     boolean check;
 
     @Option(
             names = "--conflicts",
             paramLabel = "FILE",
-            description = "write what is not entered there, as CSV; with --again after what is there. Default:"
-                    + " DIR.conflicts.csv")
+            description = "CSV file that conflicts are appended to. Default: DIR.conflicts.csv.")
     @Nullable
     Path conflicts;
 
     @Override
     public Integer call() throws IOException {
         if (lostRecords && pool != null) {
-            throw new CommandException(ExitCode.USAGE, "--lost-records brings back records only: leave out --pool");
+            throw new CommandException(
+                    ExitCode.USAGE, "--lost-records restores only records and cannot be combined with --pool.");
         }
         Path from = Objects.requireNonNull(directory);
         BackupChain backup = BackupCommand.told(() -> {
@@ -96,7 +101,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    /** Opened before anything is done: what cannot be noted there would be lost. */
+    /** Opens the conflict file before the restore starts, because a conflict that cannot be written would be lost. */
     private ConflictFile leftOut(Path from) {
         Path whole = from.toAbsolutePath().normalize();
         Path file = conflicts != null ? conflicts : whole.resolveSibling(whole.getFileName() + ".conflicts.csv");
@@ -104,7 +109,7 @@ public final class RestoreCommand implements Callable<Integer> {
             return new ConflictFile(file);
         } catch (IOException e) {
             throw new CommandException(
-                    ExitCode.USAGE, "cannot write " + file + ": name a file for what is not entered with --conflicts");
+                    ExitCode.USAGE, "Cannot write " + file + ". Choose another conflict file with --conflicts.");
         }
     }
 
@@ -119,7 +124,8 @@ public final class RestoreCommand implements Callable<Integer> {
             json.put("made_at", madeAt);
             server.print(JsonOutput.write(json));
         } else {
-            server.print("whole: " + backup.directory() + " of cluster " + cluster + ", made at " + madeAt);
+            server.print("The backup " + backup.directory() + " is intact. It was made of cluster " + cluster + " at "
+                    + madeAt + ".");
         }
     }
 
@@ -136,28 +142,30 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void print(RestoreRun.Result result, ConflictFile leftOut) {
+        String records = Plurals.count(result.records(), "record");
         server.print(
                 lostRecords
-                        ? result.records() + " records are there"
-                        : result.pools() + " pools are there, with " + result.rows()
-                                + " allocations, rights to return, reservations and rows of history; and "
-                                + result.records() + " records");
+                        ? "Restored " + records + "."
+                        : "Restored " + Plurals.count(result.pools(), "pool") + ", "
+                                + Plurals.count(result.rows(), "row")
+                                + " (allocations, holds, reservations and history) and " + records + ".");
         if (result.known() > 0) {
-            server.print(result.known() + " pools were back from this backup already: nothing was done there");
+            server.print("This includes " + Plurals.count(result.known(), "pool")
+                    + " that an earlier run had already restored from this backup.");
         }
         if (result.earlier() > 0) {
-            server.print("earlier runs named " + result.earlier() + " that were not entered, in "
-                    + leftOut.path().getFileName() + " where they ran");
+            server.print("Earlier runs reported " + Plurals.count(result.earlier(), "conflict") + " in "
+                    + leftOut.path().getFileName() + " on the machines where they ran.");
         }
         if (leftOut.count() == 0) {
             return;
         }
-        server.print(leftOut.count() + " were not entered, because something newer is there:");
+        server.print("Skipped " + Plurals.count(leftOut.count(), "item") + " in conflict with newer data:");
         Table table = new Table("WHAT", "SUBSCRIBER", "WHY");
         for (RestoreConflict conflict : leftOut.first()) {
             table.row(conflict.getWhat(), conflict.getSubscriberId(), conflict.getWhy());
         }
         server.show(table);
-        server.print("all of them are in " + leftOut.path());
+        server.print("The full list is in " + leftOut.path());
     }
 }

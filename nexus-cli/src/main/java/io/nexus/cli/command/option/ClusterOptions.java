@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What commands of many calls take: where the cluster is, and how long to wait for each call. */
+/** Connection options for commands that make many calls, such as {@code import}. The timeout applies to each call. */
 public final class ClusterOptions {
     @Option(
             names = {"-s", "--server"},
@@ -30,14 +30,14 @@ public final class ClusterOptions {
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "20",
-            description = "time for each call with all its attempts. Default: ${DEFAULT-VALUE}")
+            description = "Timeout for each call, including retries. Default: ${DEFAULT-VALUE}.")
     double timeoutSeconds;
 
     @Spec(Spec.Target.MIXEE)
     @Nullable
     CommandSpec spec;
 
-    /** Finds the other nodes, and the owner of each pool, by itself. The caller closes it. */
+    /** Creates a client that discovers the other nodes and the leader of each pool. The caller closes it. */
     public NexusClient client() {
         return new NexusClient(ClientSettings.of(servers, Duration.ofMillis(ServerOptions.millis(timeoutSeconds))));
     }
@@ -54,10 +54,10 @@ public final class ClusterOptions {
         table.print(out(), Colors.detect());
     }
 
-    /** What was printed is out; fails if it is not, as on a full disk. */
+    /** Flushes standard output, and throws if any write to it failed, for example on a full disk. */
     public void flush() throws IOException {
         if (out().checkError()) {
-            throw new IOException("cannot write to standard output: is the disk full, or the reader gone?");
+            throw new IOException("Cannot write to standard output. The disk may be full, or the pipe closed.");
         }
     }
 

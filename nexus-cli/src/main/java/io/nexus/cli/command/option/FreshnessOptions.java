@@ -6,32 +6,33 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** What an answer must be at least as fresh as; the same for all that is read. */
+/** The consistency options that all read commands share. */
 public final class FreshnessOptions {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
             converter = NonEmptyText.class,
-            description = "see at least this write: the token that it answered with")
+            description = "Consistency token of a write that the result must include.")
     String token = "";
 
     @Option(
             names = "--max-staleness",
             paramLabel = "MS",
             converter = Millis.class,
-            description = "an answer at most this old; the owner is asked where this node's copy may be older")
+            description =
+                    "Maximum staleness in milliseconds. The node asks the leader if its own replica may be older.")
     long maxStalenessMillis;
 
-    @Option(names = "--owner", description = "the owner's answer, after it proved that it still is the owner")
+    @Option(names = "--owner", description = "Make a linearizable read at the segment's leader.")
     boolean owner;
 
-    /** 0 would be no bound at all. */
+    /** Parses a staleness bound. It rejects 0, which the API reads as no bound. */
     static final class Millis implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
             if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) == 0) {
-                throw new TypeConversionException(
-                        "'" + text + "' is not a number of milliseconds, 1 or more. For the newest there is: --owner");
+                throw new TypeConversionException("'" + text
+                        + "' is not a number of milliseconds, 1 or more. Use --owner to read the latest state.");
             }
             return Long.parseLong(text);
         }

@@ -4,7 +4,7 @@ import io.nexus.api.client.node.HostAndPort;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the address of a node, so that a mistake is named before anything is asked. */
+/** Validates a {@code HOST:PORT} argument, so that a mistake is reported before any connection is made. */
 public final class NodeAddress implements ITypeConverter<String> {
     @Override
     public String convert(String value) {

@@ -9,10 +9,12 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Connections to single nodes, for calls that last. The caller ends them. */
+/** Opens gRPC channels to single nodes for long-running calls. The caller shuts the channel down. */
 public final class NodeChannel {
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
-    /** A node that froze or lost its power ends no connection. Nodes allow one question in 30 seconds. */
+    /**
+     * A node that froze or lost power does not close its connections. Nodes allow one keepalive ping per 30 seconds.
+     */
     private static final long KEEP_ALIVE_SECONDS = 35;
 
     private static final long SILENCE_SECONDS = 10;
@@ -29,9 +31,9 @@ public final class NodeChannel {
     }
 
     /**
-     * To the first node that answers; fails as the last one did if none does.
+     * Opens a channel to the first node that responds, or throws the last failure.
      *
-     * @param firstCall changes nothing, and has a deadline
+     * @param firstCall probes a node; it must be read-only and have a deadline
      */
     public static ManagedChannel open(List<String> addresses, Consumer<ManagedChannel> firstCall) {
         StatusRuntimeException last = null;

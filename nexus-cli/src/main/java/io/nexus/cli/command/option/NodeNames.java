@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /**
- * Nodes by the names that people gave them. Answers of the cluster have ids.
+ * Maps the node ids in responses to the names that the operator configured.
  *
- * @param byId as far as a node knows them
+ * @param byId the names that the responding node knows
  */
 public record NodeNames(Map<String, String> byId) {
     public static NodeNames of(StatusResponse status) {
@@ -18,7 +18,7 @@ public record NodeNames(Map<String, String> byId) {
                 .collect(Collectors.toMap(NodeStatus::getNodeId, NodeStatus::getName, (name, again) -> name)));
     }
 
-    /** Asks a node; where none answers, ids stay what they are. Blocks. */
+    /** Fetches the names from a node, and returns an empty mapping if that fails. Blocks. */
     public static NodeNames ask(NexusClient client) {
         try {
             return of(client.status().join());
@@ -27,7 +27,7 @@ public record NodeNames(Map<String, String> byId) {
         }
     }
 
-    /** The id itself if the name is not known. */
+    /** Returns the node's name, or its id if the name is unknown. */
     public String of(String nodeId) {
         return byId.getOrDefault(nodeId, nodeId);
     }

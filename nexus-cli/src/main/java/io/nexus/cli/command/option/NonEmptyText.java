@@ -3,12 +3,15 @@ package io.nexus.cli.command.option;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A text that says of what something is done: empty, as a shell's variable that was never set, it would mean everything. */
+/**
+ * Rejects an empty argument. An empty filter matches everything, so an unset shell variable could otherwise widen a
+ * command such as {@code release}.
+ */
 public final class NonEmptyText implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
         if (text.isEmpty()) {
-            throw new TypeConversionException("it is empty: give a value, or leave it out");
+            throw new TypeConversionException("it is empty. Give a value or omit the argument.");
         }
         return text;
     }

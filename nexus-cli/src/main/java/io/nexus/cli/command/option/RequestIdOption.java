@@ -9,7 +9,7 @@ public final class RequestIdOption {
             names = "--request-id",
             paramLabel = "ID",
             converter = NonEmptyText.class,
-            description = "ID of an earlier run, to retry it without a second effect. Default: a new ID")
+            description = "Request id of an earlier run, to retry it without a second effect. Default: a new id.")
     public String id = "";
 
     /** Sets the id in a request. The client library chooses one if the option is missing. */

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What every command that talks to a cluster takes: where it is, how long to wait, how to show the answer. */
+/** Connection and output options for commands that make one call or a few. */
 public final class ServerOptions {
     enum Format {
         table,
@@ -39,21 +39,21 @@ public final class ServerOptions {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table for people, json for scripts. Default: ${DEFAULT-VALUE}")
+            description = "Output format: table or json. Default: ${DEFAULT-VALUE}.")
     Format output = Format.table;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "5",
-            description = "time for the whole command with all its attempts. Default: ${DEFAULT-VALUE}")
+            description = "Timeout for the request, including retries. Default: ${DEFAULT-VALUE}.")
     public double timeoutSeconds;
 
     @Spec(Spec.Target.MIXEE)
     @Nullable
     CommandSpec spec;
 
-    /** Makes one call and waits for its answer; a failure is the client's exception. */
+    /** Makes one call and waits for its response. A failed call throws the client's exception. */
     public <R> R call(Function<NexusClient, CompletableFuture<R>> request) {
         return call(servers, request);
     }
@@ -67,7 +67,7 @@ public final class ServerOptions {
         }
     }
 
-    /** Asks once more: for what people read, not for scripts. */
+    /** Fetches the node names. This costs an extra call, so JSON output does not use it. */
     public NodeNames names() {
         try (NexusClient client = client(servers)) {
             return NodeNames.ask(client);
@@ -85,7 +85,7 @@ public final class ServerOptions {
     static long millis(double timeoutSeconds) {
         long millis = (long) (timeoutSeconds * 1000);
         if (millis < 1) {
-            throw new CommandException(ExitCode.USAGE, "--timeout must be more than 0 seconds");
+            throw new CommandException(ExitCode.USAGE, "--timeout must be more than 0 seconds.");
         }
         return millis;
     }

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Values as people read them. */
+/** Formats times, allocations and staleness for table output. */
 public final class Texts {
     private Texts() {}
 
@@ -33,7 +33,7 @@ public final class Texts {
     }
 
     public static Table allocations(List<Allocation> allocations) {
-        // The further lines of a user name have an IAID and no DUID.
+        // A user name's additional lines have an IAID and no DUID.
         boolean hasLines = allocations.stream()
                 .anyMatch(a -> a.getIaid() != 0 && a.getDuid().isEmpty());
         List<String> header = new ArrayList<>(List.of("ADDRESS", "SUBSCRIBER", "POOL", "TYPE", "ALLOCATED", "EXPIRES"));
@@ -58,7 +58,7 @@ public final class Texts {
         return table;
     }
 
-    /** As in "answered by n1, at most 12 ms old; read segment.incarnation.seq 3.1.42 (member)". */
+    /** Returns a line such as "answered by n1, at most 12 ms old; read segment.incarnation.seq 3.1.42 (member)". */
     public static String freshness(LookupResponse response, NodeNames names) {
         String read = response.getAsOfList().stream()
                 .map(part -> part.getSegment() + "." + part.getIncarnation() + "." + part.getSeq())
@@ -72,10 +72,10 @@ public final class Texts {
                 + read + " (" + roles + ")";
     }
 
-    /** As in "answered by n1, at most 12 ms old", of what may have been read from many segments, or from none. */
+    /** Returns a line such as "answered by n1, at most 12 ms old", for a result from any number of segments. */
     public static String freshness(String node, List<AsOf> asOf) {
         if (asOf.isEmpty()) {
-            return "answered by " + node + ", as it sees it now";
+            return "answered by " + node + ", from its current state";
         }
         long stalest = asOf.stream().mapToLong(AsOf::getStalenessMs).max().orElse(-1);
         boolean unknown = asOf.stream().anyMatch(part -> part.getStalenessMs() < 0);
@@ -86,8 +86,10 @@ public final class Texts {
         return "answered by " + node + ", " + age(millis);
     }
 
-    /** As in "at most 12 ms old"; of -1, that it is not known. */
+    /** Returns a text such as "at most 12 ms old". A negative value means that the staleness is unknown. */
     public static String age(long millis) {
-        return millis < 0 ? "age unknown (not all that have a say were heard of yet)" : "at most " + millis + " ms old";
+        return millis < 0
+                ? "age unknown (no contact yet with a node that writes this data)"
+                : "at most " + millis + " ms old";
     }
 }

@@ -23,17 +23,27 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "group",
-        description = "Pools that serve together, the next when one is full. A group's id stands for a pool's.",
+        description = {
+            "Manage pool groups, which overflow from pool to pool.",
+            "A pool group allocates from its next pool when one is full. Use its id in place of a pool id."
+        },
         subcommands = {
             GroupCommand.Create.class,
             GroupCommand.ListAll.class,
             GroupCommand.Show.class,
             GroupCommand.Update.class,
             GroupCommand.Delete.class
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus group create residential homes homes-2"})
+/** Implements the subcommands of {@code nexus group}, which manage pool groups. */
 public final class GroupCommand {
 
-    @Command(name = "create", description = "Create a group. Repeating it with the same pools changes nothing.")
+    @Command(
+            name = "create",
+            description = {"Create a pool group.", "Repeating the command with the same pools changes nothing."},
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus group create residential homes homes-2"})
     static final class Create implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -41,10 +51,10 @@ public final class GroupCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
-        @Parameters(index = "0", paramLabel = "GROUP", description = "id of the new group")
+        @Parameters(index = "0", paramLabel = "GROUP", description = "Id of the new pool group.")
         String id = "";
 
-        @Parameters(index = "1..*", arity = "1..*", paramLabel = "POOL", description = "pools, in their order")
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "POOL", description = "Pools in order of preference.")
         List<String> pools = List.of();
 
         @Override
@@ -60,7 +70,11 @@ public final class GroupCommand {
         }
     }
 
-    @Command(name = "list", description = "All groups with their use.")
+    @Command(
+            name = "list",
+            description = "List all pool groups with their utilization.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus group list"})
     static final class ListAll implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -78,7 +92,7 @@ public final class GroupCommand {
             if (server.json()) {
                 server.show(response);
             } else if (response.getGroupsCount() == 0) {
-                server.print("no groups yet; create one: nexus group create homes pool-1 pool-2");
+                server.print("There are no pool groups. Create one with `nexus group create GROUP POOL...`.");
             } else {
                 Table table = new Table("GROUP", "SPACE", "POOLS", "ALLOCATED", "SIZE", "USE");
                 response.getGroupsList()
@@ -95,12 +109,16 @@ public final class GroupCommand {
         }
     }
 
-    @Command(name = "show", description = "One group with the use of its pools, in their order.")
+    @Command(
+            name = "show",
+            description = "Show a pool group and the utilization of its pools.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus group show residential"})
     static final class Show implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
 
-        @Parameters(paramLabel = "GROUP", description = "group id")
+        @Parameters(paramLabel = "GROUP", description = "Pool group id.")
         String id = "";
 
         @Mixin
@@ -117,7 +135,11 @@ public final class GroupCommand {
         }
     }
 
-    @Command(name = "update", description = "Give a group another list of pools. Everybody keeps what he has.")
+    @Command(
+            name = "update",
+            description = {"Replace the list of pools in a pool group.", "Existing allocations are kept."},
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus group update residential homes homes-2 homes-3"})
     static final class Update implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -125,13 +147,20 @@ public final class GroupCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
-        @Parameters(index = "0", paramLabel = "GROUP", description = "group id")
+        @Parameters(index = "0", paramLabel = "GROUP", description = "Pool group id.")
         String id = "";
 
-        @Parameters(index = "1..*", arity = "1..*", paramLabel = "POOL", description = "all its pools, in their order")
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "POOL",
+                description = "All pools of the group, in order of preference.")
         List<String> pools = List.of();
 
-        @Option(names = "--if-revision", paramLabel = "N", description = "only if it has this revision")
+        @Option(
+                names = "--if-revision",
+                paramLabel = "N",
+                description = "Update only if the pool group has this revision.")
         @Nullable
         Integer ifRevision;
 
@@ -147,7 +176,11 @@ public final class GroupCommand {
         }
     }
 
-    @Command(name = "delete", description = "Delete a group. Its pools stay, and everybody keeps what he has.")
+    @Command(
+            name = "delete",
+            description = {"Delete a pool group.", "Its pools and their allocations are kept."},
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus group delete residential"})
     static final class Delete implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -155,7 +188,7 @@ public final class GroupCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
-        @Parameters(paramLabel = "GROUP", description = "group id")
+        @Parameters(paramLabel = "GROUP", description = "Pool group id.")
         String id = "";
 
         @Override

@@ -27,8 +27,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "isp",
-        description = "ISPs whose subscribers are served: realm, pools, name servers, RADIUS attributes.",
-        subcommands = {IspCommand.ListAll.class, IspCommand.Show.class, IspCommand.Set.class, IspCommand.Delete.class})
+        description = "Manage ISPs: realms, pools, DNS and RADIUS attributes.",
+        subcommands = {IspCommand.ListAll.class, IspCommand.Show.class, IspCommand.Set.class, IspCommand.Delete.class},
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus isp set acme --realm acme.example --pool homes"})
+/** Implements the subcommands of {@code nexus isp}. */
 public final class IspCommand {
     enum SecondLine {
         allow,
@@ -46,7 +49,11 @@ public final class IspCommand {
             .setPartialLogin(PartialLogin.reject.name())
             .build();
 
-    @Command(name = "list", description = "All ISPs.")
+    @Command(
+            name = "list",
+            description = "List all ISPs.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus isp list"})
     static final class ListAll implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -63,7 +70,7 @@ public final class IspCommand {
             if (server.json()) {
                 server.show(response);
             } else if (response.getIspsCount() == 0) {
-                server.print("no ISPs yet; write one: nexus isp set acme --realm acme.example --pool homes");
+                server.print("There are no ISPs. Create one with `nexus isp set ISP --realm REALM --pool POOL`.");
             } else {
                 Table table =
                         new Table("ISP", "NAME", "REALM", "POOLS", "DNS", "REVISION", "SECOND LINE", "PARTIAL LOGIN");
@@ -84,12 +91,16 @@ public final class IspCommand {
         }
     }
 
-    @Command(name = "show", description = "One ISP, as the node that answers knows it.")
+    @Command(
+            name = "show",
+            description = "Show an ISP.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus isp show acme"})
     static final class Show implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
 
-        @Parameters(paramLabel = "ISP", description = "ISP id")
+        @Parameters(paramLabel = "ISP", description = "ISP id.")
         String id = "";
 
         @Mixin
@@ -118,8 +129,13 @@ public final class IspCommand {
     @Command(
             name = "set",
             description = {
-                "Write an ISP: what is given here, and what it had otherwise.",
-                "Lists are replaced as a whole; '' empties them."
+                "Create an ISP or change its settings.",
+                "Omitted settings keep their values. A list option replaces the whole list, and '' empties it."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  nexus isp set acme --realm acme.example --pool homes,homes6",
+                "  nexus isp set acme --radius Session-Timeout=86400"
             })
     static final class Set implements Callable<Integer> {
         @Mixin
@@ -128,48 +144,59 @@ public final class IspCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
-        @Parameters(paramLabel = "ISP", description = "ISP id")
+        @Parameters(paramLabel = "ISP", description = "ISP id.")
         String id = "";
 
-        @Option(names = "--name", paramLabel = "TEXT", description = "for people")
+        @Option(names = "--name", paramLabel = "TEXT", description = "Display name.")
         @Nullable
         String name;
 
-        @Option(names = "--realm", paramLabel = "REALM", description = "what follows the @ of its user names")
+        @Option(names = "--realm", paramLabel = "REALM", description = "The part of its user names after the @.")
         @Nullable
         String realm;
 
-        @Option(names = "--pool", split = ",", paramLabel = "POOL", description = "pools and groups, by preference")
+        @Option(
+                names = "--pool",
+                split = ",",
+                paramLabel = "POOL",
+                description = "Pools and pool groups in order of preference.")
         @Nullable
         List<String> pools;
 
-        @Option(names = "--dns", split = ",", paramLabel = "ADDRESS", description = "name servers")
+        @Option(names = "--dns", split = ",", paramLabel = "ADDRESS", description = "DNS servers.")
         @Nullable
         List<String> dns;
 
-        @Option(names = "--radius", paramLabel = "NAME=VALUE", description = "RADIUS attributes of its replies")
+        @Option(
+                names = "--radius",
+                paramLabel = "NAME=VALUE",
+                description = "RADIUS attribute to add to replies. Repeatable.")
         @Nullable
         Map<String, String> radius;
 
         @Option(
                 names = "--second-line",
                 paramLabel = "POLICY",
-                description =
-                        "a second line under one user name: allow (default) gives it another address, reject refuses it")
+                description = "Policy for a second line with the same user name: allow (default) allocates another"
+                        + " address; reject refuses the login.")
         @Nullable
         SecondLine secondLine;
 
         @Option(
                 names = "--partial-login",
                 paramLabel = "POLICY",
-                description = "a login that gets only some of its address families: reject (default) or admit")
+                description =
+                        "Policy for a login that gets only some of its address families: reject (default) or admit.")
         @Nullable
         PartialLogin partialLogin;
 
-        @Option(names = "--replace", description = "keep nothing of what it had")
+        @Option(names = "--replace", description = "Reset the omitted settings to their defaults.")
         boolean replace;
 
-        @Option(names = "--if-revision", paramLabel = "N", description = "only if it has this one; 0: if there is none")
+        @Option(
+                names = "--if-revision",
+                paramLabel = "N",
+                description = "Write only if the ISP has this revision; 0 means that it must not exist.")
         @Nullable
         Integer ifRevision;
 
@@ -202,15 +229,15 @@ public final class IspCommand {
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             } else if (!replace) {
-                request.setIfRevision(before.getRevision()); // nobody's change is lost between reading and writing
+                request.setIfRevision(before.getRevision()); // Do not overwrite a concurrent change.
             }
             PutIspResponse response = server.call(client -> client.catalogue().putIsp(requestId.on(request.build())));
             boolean needsPolicies = secondLine == SecondLine.reject || partialLogin == PartialLogin.admit;
             if (needsPolicies && response.getIsp().getSecondLine().isEmpty()) {
                 throw new CommandException(
                         ExitCode.REFUSED,
-                        "the node runs an older version and wrote ISP " + id
-                                + " without its login policy: finish the upgrade first");
+                        "The node runs an older version and wrote ISP " + id
+                                + " without its login policy. Finish the upgrade first.");
             }
             if (server.json()) {
                 server.show(response);
@@ -229,7 +256,11 @@ public final class IspCommand {
         }
     }
 
-    @Command(name = "delete", description = "Delete an ISP. Its pools stay.")
+    @Command(
+            name = "delete",
+            description = {"Delete an ISP.", "Its pools are kept."},
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus isp delete acme"})
     static final class Delete implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -237,10 +268,10 @@ public final class IspCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
-        @Parameters(paramLabel = "ISP", description = "ISP id")
+        @Parameters(paramLabel = "ISP", description = "ISP id.")
         String id = "";
 
-        @Option(names = "--if-revision", paramLabel = "N", description = "only if it has this revision")
+        @Option(names = "--if-revision", paramLabel = "N", description = "Delete only if the ISP has this revision.")
         @Nullable
         Integer ifRevision;
 

@@ -5,6 +5,7 @@ import io.nexus.api.v1.HoldPolicy;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How a pool gives its addresses out and takes them back. What is not given is the node's default. */
+/** The lease policy options of {@code pool create} and {@code pool update}. Only the given options are sent. */
 final class LeasePolicyOptions {
     enum Policy {
         rotate,
@@ -27,38 +28,50 @@ final class LeasePolicyOptions {
         strict
     }
 
-    @Option(names = "--policy", paramLabel = "POLICY", description = "next free address: ${COMPLETION-CANDIDATES}")
+    @Option(
+            names = "--policy",
+            paramLabel = "POLICY",
+            description = "How to choose a free address: ${COMPLETION-CANDIDATES}.")
     @Nullable
     Policy policy;
 
     @Option(
             names = "--hold-policy",
             paramLabel = "POLICY",
-            description = "soft: a held address is given away when the pool has nothing else left; strict: never")
+            description = "soft: a full pool may reallocate an address that is on hold. strict: it never does.")
     @Nullable
     Hold holdPolicy;
 
-    @Option(names = "--hold", paramLabel = "SECONDS", description = "a released address is held for its last owner")
+    @Option(
+            names = "--hold",
+            paramLabel = "SECONDS",
+            description = "Time that a released address stays on hold for its last holder.")
     @Nullable
     Long holdSeconds;
 
-    @Option(names = "--quarantine", paramLabel = "SECONDS", description = "after that nobody new gets it")
+    @Option(
+            names = "--quarantine",
+            paramLabel = "SECONDS",
+            description = "Quarantine time after the hold, during which no other subscriber gets the address.")
     @Nullable
     Long quarantineSeconds;
 
-    @Option(names = "--decline", paramLabel = "SECONDS", description = "a declined address rests")
+    @Option(names = "--decline", paramLabel = "SECONDS", description = "Time that a declined address is blocked.")
     @Nullable
     Long declineSeconds;
 
-    @Option(names = "--offer", paramLabel = "SECONDS", description = "an offer stands that names no time itself")
+    @Option(names = "--offer", paramLabel = "SECONDS", description = "Default lifetime of an offer.")
     @Nullable
     Long offerSeconds;
 
-    @Option(names = "--limit", paramLabel = "N", description = "allocations of one subscriber at a time; 0: no limit")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Maximum number of allocations per subscriber; 0 means no limit.")
     @Nullable
     Integer limit;
 
-    @Option(names = "--history", paramLabel = "SECONDS", description = "how long it is known who had an address")
+    @Option(names = "--history", paramLabel = "SECONDS", description = "Retention time of the address history.")
     @Nullable
     Long historySeconds;
 
@@ -66,14 +79,14 @@ final class LeasePolicyOptions {
             names = "--threshold",
             split = ",",
             paramLabel = "PERCENT",
-            description = "tell watchers when so much of the pool is in use; '' for none")
+            description = "Utilization percentages that trigger a watch event; '' for none.")
     @Nullable
     List<String> thresholds;
 
     @Option(
             names = "--threshold-hysteresis",
             paramLabel = "POINTS",
-            description = "tell of going down so many points below a threshold")
+            description = "Percentage points that utilization must fall below a threshold to clear it.")
     @Nullable
     Integer hysteresis;
 
@@ -112,12 +125,13 @@ final class LeasePolicyOptions {
     private static int percent(String text) {
         String digits = text.strip().replace("%", "");
         if (!digits.matches("[0-9]{1,3}")) {
-            throw new CommandException(ExitCode.USAGE, "--threshold: '" + text + "' is not a number of percent");
+            throw new CommandException(
+                    ExitCode.USAGE, "The --threshold value '" + text + "' is not a whole percentage.");
         }
         return Integer.parseInt(digits);
     }
 
-    /** The names of the fields that were given. */
+    /** Returns the API names of the fields that the command line sets. */
     List<String> given() {
         List<String> fields = new ArrayList<>();
         add(fields, "policy", policy);
@@ -142,7 +156,7 @@ final class LeasePolicyOptions {
     private static String thresholds(PoolSpec spec) {
         String list =
                 spec.getThresholdsList().stream().map(percent -> percent + " %").collect(Collectors.joining(", "));
-        return list.isEmpty() ? "none" : list + "; down " + spec.getThresholdHysteresis() + " points below";
+        return list.isEmpty() ? "none" : list + "; hysteresis " + Plurals.count(spec.getThresholdHysteresis(), "point");
     }
 
     static void show(PoolSpec spec, Table table) {
@@ -152,7 +166,7 @@ final class LeasePolicyOptions {
                 .row("quarantine", spec.getQuarantineSeconds() + " s")
                 .row("decline", spec.getDeclineSeconds() + " s")
                 .row("offer", spec.getOfferSeconds() + " s")
-                .row("limit", spec.getSubscriberLimit() == 0 ? "none" : spec.getSubscriberLimit() + " a subscriber")
+                .row("limit", spec.getSubscriberLimit() == 0 ? "none" : spec.getSubscriberLimit() + " per subscriber")
                 .row("history", spec.getHistorySeconds() + " s")
                 .row("thresholds", thresholds(spec));
     }

@@ -18,22 +18,23 @@ final class PoolAddressOptions {
     @Option(
             names = "--range",
             paramLabel = "FIRST-LAST",
-            description = "exactly these addresses: 10.0.0.10-10.0.3.200; --cidr may name their subnet")
+            description = "Address range, such as 10.0.0.10-10.0.3.200. --cidr may name its subnet.")
     @Nullable
     String range;
 
     @Option(
             names = "--all-addresses",
             negatable = true,
-            description = "for PPP: withhold no network, broadcast or implied gateway address")
+            description = "For PPP: also allocate the network, broadcast and implied default gateway addresses.")
     @Nullable
     Boolean allAddresses;
 
     @Option(
             names = "--radius-attribute",
             paramLabel = "NAME",
-            description = "Framed-IP-Address, Framed-IPv6-Address, Framed-IPv6-Prefix or Delegated-IPv6-Prefix;"
-                    + " '' for the default, which depends on the prefix length")
+            description = "RADIUS attribute for the address: Framed-IP-Address, Framed-IPv6-Address,"
+                    + " Framed-IPv6-Prefix or Delegated-IPv6-Prefix. '' selects the default, which depends on the"
+                    + " prefix length.")
     @Nullable
     String radiusAttribute;
 
@@ -47,7 +48,7 @@ final class PoolAddressOptions {
         return radiusAttribute == null ? spec : spec.setRadiusAttribute(radiusAttribute);
     }
 
-    /** The names of the fields that were given. */
+    /** Returns the API names of the fields that the command line sets. */
     List<String> given() {
         List<String> fields = new ArrayList<>();
         if (range != null) {
@@ -70,12 +71,15 @@ final class PoolAddressOptions {
                         && created.getRadiusAttribute().isEmpty())) {
             throw new CommandException(
                     ExitCode.REFUSED,
-                    "the node runs an older version and created pool " + created.getId() + " without --range,"
-                            + " --all-addresses and --radius-attribute: delete the pool and finish the upgrade first");
+                    "The node runs an older version and created pool " + created.getId()
+                            + " without --range, --all-addresses and --radius-attribute. Delete the pool and finish the"
+                            + " upgrade first.");
         }
     }
 
-    /** The gateway, or for an IPv4 range without one, the address that a BNG derives from the subnet. */
+    /**
+     * Returns the default gateway or, for an IPv4 range without one, the address that a BNG derives from the subnet.
+     */
     static String gateway(PoolSpec spec) {
         if (!spec.getGateway().isEmpty()) {
             return spec.getGateway();

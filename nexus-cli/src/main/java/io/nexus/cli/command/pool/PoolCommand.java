@@ -28,21 +28,32 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "pool",
-        description = "Create, list, show, change and delete pools.",
+        description = "Create, inspect, change and delete pools.",
         subcommands = {
             PoolCommand.Create.class,
             PoolCommand.ListAll.class,
             PoolCommand.Show.class,
             PoolUpdateCommand.class,
             PoolDeleteCommand.class
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus pool create homes --cidr 100.64.0.0/16", "  nexus pool show homes"})
+/**
+ * Implements {@code nexus pool} with its {@code create}, {@code list} and {@code show} subcommands, and prints pools.
+ */
 public final class PoolCommand {
     @Command(
             name = "create",
             description = {
-                "Create a pool. Repeating it with the same settings changes nothing.",
-                "A released address is held for its last owner for an hour, but given away when the pool has nothing else",
-                "left; with --hold-policy strict nobody else gets it, also in a full pool."
+                "Create a pool.",
+                "Repeating the command with the same settings changes nothing. By default, a released"
+                        + " address stays on hold for its last holder for an hour, unless the pool is full. With"
+                        + " --hold-policy strict, it stays on hold even then."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  nexus pool create homes --cidr 100.64.0.0/16 --gateway 100.64.0.1",
+                "  nexus pool create homes6 --cidr 2001:db8::/32 --prefix-length 56"
             })
     static final class Create implements Callable<Integer> {
         @Mixin
@@ -51,10 +62,13 @@ public final class PoolCommand {
         @Mixin
         RequestIdOption requestId = new RequestIdOption();
 
-        @Parameters(paramLabel = "POOL", description = "id of the new pool")
+        @Parameters(paramLabel = "POOL", description = "Id of the new pool.")
         String id = "";
 
-        @Option(names = "--cidr", paramLabel = "CIDR", description = "all of it: 100.64.0.0/16, or a range first-last")
+        @Option(
+                names = "--cidr",
+                paramLabel = "CIDR",
+                description = "The pool's CIDR, such as 100.64.0.0/16, or a range FIRST-LAST.")
         String cidr = "";
 
         @Mixin
@@ -63,37 +77,41 @@ public final class PoolCommand {
         @Option(
                 names = "--prefix-length",
                 paramLabel = "N",
-                description = "length handed out; required for an IPv6 CIDR")
+                description = "Length of the allocated prefixes. Required for an IPv6 CIDR.")
         int prefixLength;
 
-        @Option(names = "--gateway", paramLabel = "ADDRESS", description = "address that is never handed out")
+        @Option(names = "--gateway", paramLabel = "ADDRESS", description = "Default gateway, which is never allocated.")
         String gateway = "";
 
         @Option(
                 names = "--exclude",
                 split = ",",
                 paramLabel = "RANGE",
-                description = "addresses that are never handed out: CIDR, address or first-last; repeatable")
+                description = "CIDR, address or range FIRST-LAST that is never allocated. Repeatable.")
         List<String> exclusions = List.of();
 
-        @Option(names = "--dns", split = ",", paramLabel = "ADDRESS", description = "name servers; repeatable")
+        @Option(names = "--dns", split = ",", paramLabel = "ADDRESS", description = "DNS server. Repeatable.")
         List<String> dns = List.of();
 
-        @Option(names = "--space", paramLabel = "SPACE", description = "address space (VRF). Default: default")
+        @Option(names = "--space", paramLabel = "SPACE", description = "Address space (VRF). Default: default.")
         String space = "";
 
-        @Option(names = "--ttl", paramLabel = "SECONDS", description = "default lease time; 0: permanent")
+        @Option(names = "--ttl", paramLabel = "SECONDS", description = "Default lease time; 0 means permanent.")
         long ttlSeconds;
 
-        @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "free text kept with the pool; repeatable")
+        @Option(
+                names = "--meta",
+                paramLabel = "KEY=VALUE",
+                description = "Metadata to store with the pool. Repeatable.")
         Map<String, String> metadata = new LinkedHashMap<>();
 
         @Option(
                 names = "--replicas",
                 paramLabel = "N",
                 description = {
-                    "1: the pool lives on one node alone, which gives addresses out even when it reaches no other node.",
-                    "The price: nobody else can give them out, and what it has answered is on that one disk. Stays so."
+                    "1 creates a single-replica pool, whose node allocates even when it reaches no other node.",
+                    "No other node can allocate from it, and a write is acknowledged from that one disk. This"
+                            + " cannot be changed later."
                 })
         int replicas;
 
@@ -101,7 +119,7 @@ public final class PoolCommand {
                 names = "--node",
                 paramLabel = "NODE",
                 description =
-                        "with --replicas 1: that node, by name or id. Default: the one with the fewest such pools")
+                        "Name or id of the node for --replicas 1. Default: the node with the fewest single-replica pools.")
         String node = "";
 
         @Mixin
@@ -134,12 +152,16 @@ public final class PoolCommand {
         }
     }
 
-    @Command(name = "list", description = "All pools with their use.")
+    @Command(
+            name = "list",
+            description = "List all pools with their utilization.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus pool list"})
     static final class ListAll implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
 
-        @Option(names = "--space", paramLabel = "SPACE", description = "only of this address space")
+        @Option(names = "--space", paramLabel = "SPACE", description = "List only this address space.")
         String space = "";
 
         @Mixin
@@ -154,7 +176,7 @@ public final class PoolCommand {
             if (server.json()) {
                 server.show(response);
             } else if (response.getPoolsCount() == 0) {
-                server.print("no pools yet; create one: nexus pool create v4 --cidr 100.64.0.0/16");
+                server.print("There are no pools. Create one with `nexus pool create homes --cidr 100.64.0.0/16`.");
             } else {
                 server.show(table(response.getPoolsList()));
             }
@@ -162,12 +184,16 @@ public final class PoolCommand {
         }
     }
 
-    @Command(name = "show", description = "One pool with its settings and use.")
+    @Command(
+            name = "show",
+            description = "Show a pool's settings and utilization.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus pool show homes"})
     static final class Show implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
 
-        @Parameters(paramLabel = "POOL", description = "pool id")
+        @Parameters(paramLabel = "POOL", description = "Pool id.")
         String id = "";
 
         @Mixin
@@ -202,7 +228,7 @@ public final class PoolCommand {
                 .row("excluded", spec.getExclusionsCount() == 0 ? "-" : String.join(", ", spec.getExclusionsList()))
                 .row("dns", spec.getDnsCount() == 0 ? "-" : String.join(", ", spec.getDnsList()))
                 .row("lease", spec.getDefaultTtlSeconds() == 0 ? "permanent" : spec.getDefaultTtlSeconds() + " s")
-                .row("at rest", pool.getResting() + ": held, in quarantine or declined")
+                .row("at rest", pool.getResting() + ": on hold, quarantined or declined")
                 .row("state", pool.getState().toLowerCase(Locale.ROOT))
                 .row("segment", "segment " + pool.getSegment() + ", instance " + pool.getInstance())
                 .row(
@@ -247,35 +273,37 @@ public final class PoolCommand {
         return table;
     }
 
-    /** The range of a pool, or else its CIDR. */
+    /** Returns the pool's range, or its CIDR if it has no range. */
     public static String addresses(PoolSpec spec) {
         return spec.getRange().isEmpty() ? spec.getCidr() : spec.getRange();
     }
 
     private static String replicas(Pool pool) {
         return pool.getSpec().getReplicas() == 1
-                ? "1: on node " + (pool.getNode().isEmpty() ? "?" : pool.getNode()) + " alone"
-                : "as the cluster's segments have";
+                ? "1: on node " + (pool.getNode().isEmpty() ? "?" : pool.getNode()) + " only"
+                : "cluster default";
     }
 
     private static String shrinking(Shrinking shrinking) {
         String to = "to " + (shrinking.getRange().isEmpty() ? shrinking.getCidr() : shrinking.getRange()) + ", ";
         if (shrinking.getAllocated() == 0) {
-            return to + "nobody has anything in the rest: done in a moment";
+            return to + "no allocations remain outside; finishing shortly";
         }
         long last = shrinking.getLastEndsAt();
         String until = last == 0
                 ? ""
-                : last < 0 ? "; one of them for good" : "; the last lease ends at " + Instant.ofEpochSecond(last);
+                : last < 0
+                        ? "; at least one is permanent"
+                        : "; the last lease expires at " + Instant.ofEpochSecond(last);
         return to + shrinking.getAllocated() + " still in use outside" + until;
     }
 
     private static String rate(Forecast forecast) {
         return !forecast.hasNetPerHour1H()
-                ? "not known yet: the node has watched the pool for " + forecast.getObservedSeconds() + " s"
+                ? "not known yet: the node has observed the pool for " + forecast.getObservedSeconds() + " s"
                 : String.format(
                         Locale.ROOT,
-                        "%+.1f an hour (last hour), %+.1f an hour (last day)",
+                        "%+.1f per hour (last hour), %+.1f per hour (last day)",
                         forecast.getNetPerHour1H(),
                         forecast.getNetPerHour24H());
     }
@@ -302,7 +330,7 @@ public final class PoolCommand {
                 Locale.ROOT, "%d of %d (%.2f %%)", inUse(pool), pool.getSize(), pool.getUtilization() * 100);
     }
 
-    /** Of what the pool keeps. */
+    /** Counts the allocations, except those in the part that a pending shrink removes. */
     private static long inUse(Pool pool) {
         return pool.getAllocated() - pool.getShrinking().getAllocated();
     }

@@ -12,7 +12,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "delete", description = "Delete a pool that has no allocations.")
+/** Implements {@code nexus pool delete}. If the pool has allocations, the error explains how to empty it. */
+@Command(
+        name = "delete",
+        description = "Delete a pool that has no allocations.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus pool delete homes"})
 final class PoolDeleteCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -20,7 +25,7 @@ final class PoolDeleteCommand implements Callable<Integer> {
     @Mixin
     RequestIdOption requestId = new RequestIdOption();
 
-    @Parameters(paramLabel = "POOL", description = "pool id")
+    @Parameters(paramLabel = "POOL", description = "Pool id.")
     String id = "";
 
     @Override
@@ -44,7 +49,7 @@ final class PoolDeleteCommand implements Callable<Integer> {
         }
     }
 
-    /** What to type until nobody has anything in the pool; nothing if that is not why it stays, or is not known. */
+    /** Returns the steps that empty the pool, or "" if the pool is empty or cannot be read. */
     private String emptying() {
         Pool pool;
         try {
@@ -53,17 +58,17 @@ final class PoolDeleteCommand implements Callable<Integer> {
             return "";
         }
         if (pool.getAllocated() == 0) {
-            return ""; // a group or an ISP names it
+            return ""; // A pool group or an ISP refers to the pool.
         }
         String drain = pool.getSpec().getDraining()
-                ? "it drains: nobody gets anything new there, who has something keeps it as long as he renews it"
-                : "give nothing new there:  nexus pool update " + id + " --drain";
+                ? "The pool is draining: it makes no new allocations, but existing leases can be renewed."
+                : "Stop new allocations:    nexus pool update " + id + " --drain";
         return String.join(
                 System.lineSeparator(),
                 "",
                 drain,
-                "see who has something:   nexus allocations --pool " + id,
-                "take it from somebody:   nexus release SUBSCRIBER --all --pool " + id,
-                "when nobody is left:     nexus pool delete " + id);
+                "List the allocations:    nexus allocations --pool " + id,
+                "Release each of them:    nexus release SUBSCRIBER --all --pool " + id,
+                "Delete the empty pool:   nexus pool delete " + id);
     }
 }

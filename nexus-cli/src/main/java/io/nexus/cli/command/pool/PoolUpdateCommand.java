@@ -18,10 +18,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "update",
         description = {
-            "Change a pool while it is in use: what is given here, and nothing else.",
-            "Its CIDR or range grows to one that contains it, or shrinks to a part of it once nobody has anything in the rest.",
-            "Lists are replaced as a whole; '' empties them."
-        })
+            "Change the settings of a pool while it is in use.",
+            "The CIDR or range can grow to one that contains it, or shrink to a part of it. A shrink"
+                    + " completes once no allocations remain outside.",
+            "Omitted settings keep their values. A list option replaces the whole list, and '' empties it."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus pool update homes --ttl 7200 --threshold 80,95", "  nexus pool update homes --drain"})
+/** Implements {@code nexus pool update}, which changes only the fields that the command line names. */
 final class PoolUpdateCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -29,43 +33,44 @@ final class PoolUpdateCommand implements Callable<Integer> {
     @Mixin
     RequestIdOption requestId = new RequestIdOption();
 
-    @Parameters(paramLabel = "POOL", description = "pool id")
+    @Parameters(paramLabel = "POOL", description = "Pool id.")
     String id = "";
 
     @Option(
             names = "--cidr",
             paramLabel = "CIDR",
-            description = "grow or shrink to this one; the old one calls a shrinking off")
+            description = "Grow or shrink to this CIDR. The current CIDR cancels a pending shrink.")
     @Nullable
     String cidr;
 
     @Mixin
     PoolAddressOptions addresses = new PoolAddressOptions();
 
-    @Option(names = "--gateway", paramLabel = "ADDRESS", description = "address that is never handed out")
+    @Option(names = "--gateway", paramLabel = "ADDRESS", description = "Default gateway, which is never allocated.")
     @Nullable
     String gateway;
 
-    @Option(names = "--exclude", split = ",", paramLabel = "RANGE", description = "all that is never handed out")
+    @Option(
+            names = "--exclude",
+            split = ",",
+            paramLabel = "RANGE",
+            description = "All CIDRs, addresses and ranges that are never allocated.")
     @Nullable
     List<String> exclusions;
 
-    @Option(names = "--dns", split = ",", paramLabel = "ADDRESS", description = "all name servers")
+    @Option(names = "--dns", split = ",", paramLabel = "ADDRESS", description = "All DNS servers.")
     @Nullable
     List<String> dns;
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "default lease time; 0: permanent")
+    @Option(names = "--ttl", paramLabel = "SECONDS", description = "Default lease time; 0 means permanent.")
     @Nullable
     Long ttlSeconds;
 
-    @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "all free texts kept with the pool")
+    @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "All metadata of the pool. Repeatable.")
     @Nullable
     Map<String, String> metadata;
 
-    @Option(
-            names = "--drain",
-            negatable = true,
-            description = "nobody gets anything new any more; who has something keeps it")
+    @Option(names = "--drain", negatable = true, description = "Stop new allocations and keep the existing ones.")
     @Nullable
     Boolean drain;
 

@@ -13,8 +13,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "conflicts",
-        description = "Records that were written on two nodes at once: which write stayed, and what the other one said."
-                + " As the node that is asked saw it.")
+        description = {
+            "List concurrent writes to the same record.",
+            "Shows which write was kept and the value that was lost, as the responding node observed them."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus conflicts --limit 20"})
+/** Implements {@code nexus conflicts}, which lists the record conflicts that one node has resolved. */
 public final class ConflictsCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -23,7 +28,7 @@ public final class ConflictsCommand implements Callable<Integer> {
             names = "--limit",
             paramLabel = "N",
             defaultValue = "100",
-            description = "at most so many, up to 1000, the newest first. Default: ${DEFAULT-VALUE}")
+            description = "Maximum number of conflicts, up to 1000, newest first. Default: ${DEFAULT-VALUE}.")
     int limit;
 
     @Override
@@ -32,7 +37,7 @@ public final class ConflictsCommand implements Callable<Integer> {
         if (server.json()) {
             server.show(response);
         } else if (response.getConflictsCount() == 0) {
-            server.print("no conflicts");
+            server.print("There are no conflicts.");
         } else {
             server.show(table(response, server.names()));
         }

@@ -9,16 +9,23 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "device",
-        description = "Devices that are provisioned, such as ONTs.",
+        description = "Manage records of provisioned devices, such as ONTs.",
         subcommands = {
             DeviceCommand.Get.class,
             DeviceCommand.SetFields.class,
             DeviceCommand.Delete.class,
             DeviceCommand.ListAll.class
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus device set ont-17 --serial ALCL1234 --subscriber jane"})
+/** Declares the subcommands and fields of {@code nexus device}. */
 public final class DeviceCommand {
 
-    @Command(name = "get", description = "Show one.")
+    @Command(
+            name = "get",
+            description = "Show a device record.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus device get ont-17"})
     static final class Get extends RecordVerbs.Get<Device> {
         @Override
         RecordType<Device> type() {
@@ -26,33 +33,43 @@ public final class DeviceCommand {
         }
     }
 
-    @Command(name = "set", description = "Change the fields that are given, or make it; empty text clears a field.")
+    @Command(
+            name = "set",
+            description = {
+                "Create a device record or change its fields.",
+                "Omitted fields keep their values, and an empty value clears a field."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus device set ont-17 --serial ALCL1234 --subscriber jane"})
     static final class SetFields extends RecordVerbs.SetFields<Device> {
-        @Option(names = "--serial", paramLabel = "TEXT", description = "serial number")
+        @Option(names = "--serial", paramLabel = "TEXT", description = "Serial number.")
         @Nullable
         String serial;
 
-        @Option(names = "--mac", paramLabel = "MAC", description = "aa:bb:cc:dd:ee:ff")
+        @Option(names = "--mac", paramLabel = "MAC", description = "MAC address, such as aa:bb:cc:dd:ee:ff.")
         @Nullable
         String mac;
 
-        @Option(names = "--model", paramLabel = "TEXT", description = "model")
+        @Option(names = "--model", paramLabel = "TEXT", description = "Model.")
         @Nullable
         String model;
 
-        @Option(names = "--site", paramLabel = "SITE", description = "where it is")
+        @Option(names = "--site", paramLabel = "SITE", description = "Site where the device is installed.")
         @Nullable
         String site;
 
-        @Option(names = "--firmware", paramLabel = "TEXT", description = "firmware version")
+        @Option(names = "--firmware", paramLabel = "TEXT", description = "Firmware version.")
         @Nullable
         String firmware;
 
-        @Option(names = "--state", paramLabel = "TEXT", description = "for example pending, provisioned")
+        @Option(names = "--state", paramLabel = "TEXT", description = "State, such as pending or provisioned.")
         @Nullable
         String state;
 
-        @Option(names = "--subscriber", paramLabel = "SUBSCRIBER", description = "whose it is")
+        @Option(
+                names = "--subscriber",
+                paramLabel = "SUBSCRIBER",
+                description = "Subscriber that the device belongs to.")
         @Nullable
         String subscriberId;
 
@@ -75,7 +92,11 @@ public final class DeviceCommand {
         }
     }
 
-    @Command(name = "delete", description = "Delete one.")
+    @Command(
+            name = "delete",
+            description = "Delete a device record.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus device delete ont-17"})
     static final class Delete extends RecordVerbs.Delete<Device> {
         @Override
         RecordType<Device> type() {
@@ -83,7 +104,11 @@ public final class DeviceCommand {
         }
     }
 
-    @Command(name = "list", description = "All, in the order of their ids.")
+    @Command(
+            name = "list",
+            description = "List device records in id order.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus device list --prefix ont-"})
     static final class ListAll extends RecordVerbs.ListAll<Device> {
         @Override
         RecordType<Device> type() {

@@ -14,11 +14,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One kind of record, as its commands see it.
+ * Describes one kind of record and its client calls for the generic record subcommands.
  *
- * @param blank a record without fields
- * @param columns fields that a list shows, besides id and version
- * @param get by id
+ * @param word the name of the kind in commands and output
+ * @param blank a record with no fields set
+ * @param columns the fields that a list shows besides the id and the update time
+ * @param get reads a record by id
  */
 record RecordType<R extends Message>(
         String word,
@@ -66,7 +67,7 @@ record RecordType<R extends Message>(
         CompletableFuture<A> send(NexusRecords records, Q what, String ifMatch);
     }
 
-    /** The records of a list's answer. */
+    /** Returns the records in a list response. */
     static List<? extends Message> items(Message answer) {
         if (answer instanceof ListSubscribersResponse subscribers) {
             return subscribers.getSubscribersList();

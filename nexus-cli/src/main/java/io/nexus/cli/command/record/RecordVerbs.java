@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What can be done with a record, whatever its kind. */
+/** Implements {@code get}, {@code set}, {@code delete} and {@code list} once for all kinds of record. */
 final class RecordVerbs {
     private static final int ATTEMPTS = 5;
 
@@ -39,7 +39,7 @@ final class RecordVerbs {
 
         final void show(Message record) {
             if (server.json()) {
-                server.print(JsonOutput.pretty(JsonOutput.line(record))); // without as_of where there is none
+                server.print(JsonOutput.pretty(JsonOutput.line(record))); // Omits as_of if it is not set.
             } else {
                 server.show(table(type().word(), record, server.names()));
             }
@@ -47,7 +47,7 @@ final class RecordVerbs {
     }
 
     abstract static class Get<R extends Message> extends Verb<R> {
-        @Parameters(paramLabel = "ID")
+        @Parameters(paramLabel = "ID", description = "Record id.")
         String id = "";
 
         @Override
@@ -57,21 +57,24 @@ final class RecordVerbs {
         }
     }
 
-    /** Changes the fields that are given and keeps the others. */
+    /** Changes the given fields with a conditional read-modify-write, and keeps the others. */
     abstract static class SetFields<R extends Message> extends Verb<R> {
-        @Parameters(paramLabel = "ID")
+        @Parameters(paramLabel = "ID", description = "Record id.")
         String id = "";
 
-        @Option(names = "--replace", description = "empty every field that is not given, instead of keeping it")
+        @Option(names = "--replace", description = "Clear the omitted fields instead of keeping them.")
         boolean replace;
 
         @Option(
                 names = "--if-match",
                 paramLabel = "VERSION",
-                description = "only if the record has this version; get shows it")
+                description = "Write only if the record has this version, which `get` shows.")
         String ifMatch = "";
 
-        @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "free text kept with it; repeatable")
+        @Option(
+                names = "--meta",
+                paramLabel = "KEY=VALUE",
+                description = "Metadata to store with the record. Repeatable.")
         Map<String, String> metadata = new LinkedHashMap<>();
 
         static void put(Map<String, Object> given, String field, @Nullable Object value) {
@@ -80,7 +83,7 @@ final class RecordVerbs {
             }
         }
 
-        /** Fields that were given, by name. */
+        /** Returns the values that the command line sets, by API field name. */
         abstract Map<String, Object> given();
 
         @Override
@@ -90,7 +93,7 @@ final class RecordVerbs {
                     show(put());
                     return 0;
                 } catch (NexusClientException e) {
-                    // Somebody else changed it since it was read; unless the caller insists, it is read again.
+                    // The record changed after it was read. Read it again, unless the user set the condition.
                     boolean again = e.code() == Status.Code.ABORTED && ifMatch.isEmpty() && !replace;
                     if (!again || attempt == ATTEMPTS) {
                         throw e;
@@ -103,7 +106,8 @@ final class RecordVerbs {
             R before = replace ? type().blank() : current();
             String known = version(before).getVersion();
             R record = filled(before);
-            // Another node may take the write than the one that was read: its record must not lose what this one lacks.
+            // The write may go to a node with a newer record than the one read. The condition keeps its fields from
+            // being lost.
             String same = replace ? "" : known.isEmpty() ? RecordService.NONE : known;
             return server.call(
                     client -> type().put().send(client.records(), record, ifMatch.isEmpty() ? same : ifMatch));
@@ -120,7 +124,7 @@ final class RecordVerbs {
             }
         }
 
-        @SuppressWarnings("unchecked") // the builder of a message builds that message
+        @SuppressWarnings("unchecked") // A message's builder builds the same message type.
         private R filled(R before) {
             Message.Builder builder = before.toBuilder();
             builder.setField(field(before, "id"), id);
@@ -137,13 +141,13 @@ final class RecordVerbs {
     }
 
     abstract static class Delete<R extends Message> extends Verb<R> {
-        @Parameters(paramLabel = "ID")
+        @Parameters(paramLabel = "ID", description = "Record id.")
         String id = "";
 
         @Option(
                 names = "--if-match",
                 paramLabel = "VERSION",
-                description = "only if the record has this version; get shows it")
+                description = "Delete only if the record has this version, which `get` shows.")
         String ifMatch = "";
 
         @Override
@@ -159,17 +163,20 @@ final class RecordVerbs {
     }
 
     abstract static class ListAll<R extends Message> extends Verb<R> {
-        @Option(names = "--prefix", paramLabel = "TEXT", description = "only ids that begin so")
+        @Option(names = "--prefix", paramLabel = "TEXT", description = "List only ids with this prefix.")
         String prefix = "";
 
-        @Option(names = "--after", paramLabel = "ID", description = "only ids after this one: the next page")
+        @Option(
+                names = "--after",
+                paramLabel = "ID",
+                description = "List only ids after this one, to get the next page.")
         String after = "";
 
         @Option(
                 names = "--limit",
                 paramLabel = "N",
                 defaultValue = "100",
-                description = "at most so many, up to 1000. Default: ${DEFAULT-VALUE}")
+                description = "Maximum number of records, up to 1000. Default: ${DEFAULT-VALUE}.")
         int limit;
 
         @Override
@@ -186,11 +193,12 @@ final class RecordVerbs {
                 return 0;
             }
             if (items.isEmpty()) {
-                server.print("none; write one: nexus " + type().word() + " set ID");
+                server.print("No " + type().word() + " records were found. Create one with `nexus " + type().word()
+                        + " set ID`.");
             } else {
                 server.show(table(items));
                 if (Boolean.TRUE.equals(answer.getField(field(answer, "more")))) {
-                    server.print("more: --after " + text(items.get(items.size() - 1), "id"));
+                    server.print("For the next page, add --after " + text(items.get(items.size() - 1), "id"));
                 }
             }
             server.print(Texts.freshness(server.names().of(text(answer, "answered_by")), List.of(asOf(answer))));
@@ -268,7 +276,7 @@ final class RecordVerbs {
         return entries;
     }
 
-    /** An empty value takes the entry away. */
+    /** Sets an entry of a map field. An empty value removes the entry. */
     private static void putEntry(Message.Builder builder, String name, String key, String value) {
         FieldDescriptor map =
                 java.util.Objects.requireNonNull(builder.getDescriptorForType().findFieldByName(name), name);

@@ -9,16 +9,26 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "session",
-        description = "Sessions that gateways have with subscribers, by subscriber.",
+        description = {
+            "Manage records of subscriber sessions on BNGs.",
+            "The id of a session record is the subscriber id."
+        },
         subcommands = {
             SessionCommand.Get.class,
             SessionCommand.SetFields.class,
             SessionCommand.Delete.class,
             SessionCommand.ListAll.class
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus session set jane --bng bng-1 --state active"})
+/** Declares the subcommands and fields of {@code nexus session}. */
 public final class SessionCommand {
 
-    @Command(name = "get", description = "Show one.")
+    @Command(
+            name = "get",
+            description = "Show a session record.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus session get jane"})
     static final class Get extends RecordVerbs.Get<SubscriberSession> {
         @Override
         RecordType<SubscriberSession> type() {
@@ -26,49 +36,56 @@ public final class SessionCommand {
         }
     }
 
-    @Command(name = "set", description = "Change the fields that are given, or make it; empty text clears a field.")
+    @Command(
+            name = "set",
+            description = {
+                "Create a session record or change its fields.",
+                "Omitted fields keep their values, and an empty value clears a field."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus session set jane --bng bng-1 --state active"})
     static final class SetFields extends RecordVerbs.SetFields<SubscriberSession> {
-        @Option(names = "--session-id", paramLabel = "TEXT", description = "Acct-Session-Id")
+        @Option(names = "--session-id", paramLabel = "TEXT", description = "RADIUS Acct-Session-Id.")
         @Nullable
         String sessionId;
 
-        @Option(names = "--bng", paramLabel = "BNG", description = "gateway, NAS-Identifier")
+        @Option(names = "--bng", paramLabel = "BNG", description = "NAS-Identifier of the BNG.")
         @Nullable
         String bngId;
 
-        @Option(names = "--nas-port", paramLabel = "TEXT", description = "port at the gateway")
+        @Option(names = "--nas-port", paramLabel = "TEXT", description = "Port on the BNG.")
         @Nullable
         String nasPort;
 
-        @Option(names = "--circuit-id", paramLabel = "TEXT", description = "Agent-Circuit-Id")
+        @Option(names = "--circuit-id", paramLabel = "TEXT", description = "Agent-Circuit-Id of the line.")
         @Nullable
         String circuitId;
 
-        @Option(names = "--mac", paramLabel = "MAC", description = "aa:bb:cc:dd:ee:ff")
+        @Option(names = "--mac", paramLabel = "MAC", description = "MAC address, such as aa:bb:cc:dd:ee:ff.")
         @Nullable
         String mac;
 
-        @Option(names = "--ip", paramLabel = "ADDRESS", description = "address in use")
+        @Option(names = "--ip", paramLabel = "ADDRESS", description = "Address in use.")
         @Nullable
         String ip;
 
-        @Option(names = "--state", paramLabel = "TEXT", description = "for example active, stopped")
+        @Option(names = "--state", paramLabel = "TEXT", description = "State, such as active or stopped.")
         @Nullable
         String state;
 
-        @Option(names = "--started-at", paramLabel = "UNIX-SECONDS", description = "when it began")
+        @Option(names = "--started-at", paramLabel = "UNIX-SECONDS", description = "Start time of the session.")
         @Nullable
         Long startedAt;
 
-        @Option(names = "--last-seen-at", paramLabel = "UNIX-SECONDS", description = "when it was heard of last")
+        @Option(names = "--last-seen-at", paramLabel = "UNIX-SECONDS", description = "Time of the last activity.")
         @Nullable
         Long lastSeenAt;
 
-        @Option(names = "--input-octets", paramLabel = "N", description = "octets from the subscriber")
+        @Option(names = "--input-octets", paramLabel = "N", description = "Octets received from the subscriber.")
         @Nullable
         Long inputOctets;
 
-        @Option(names = "--output-octets", paramLabel = "N", description = "octets to the subscriber")
+        @Option(names = "--output-octets", paramLabel = "N", description = "Octets sent to the subscriber.")
         @Nullable
         Long outputOctets;
 
@@ -95,7 +112,11 @@ public final class SessionCommand {
         }
     }
 
-    @Command(name = "delete", description = "Delete one.")
+    @Command(
+            name = "delete",
+            description = "Delete a session record.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus session delete jane"})
     static final class Delete extends RecordVerbs.Delete<SubscriberSession> {
         @Override
         RecordType<SubscriberSession> type() {
@@ -103,7 +124,11 @@ public final class SessionCommand {
         }
     }
 
-    @Command(name = "list", description = "All, in the order of their ids.")
+    @Command(
+            name = "list",
+            description = "List session records in id order.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus session list --limit 20"})
     static final class ListAll extends RecordVerbs.ListAll<SubscriberSession> {
         @Override
         RecordType<SubscriberSession> type() {

@@ -10,16 +10,23 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "subscriber",
-        description = "Who subscribers are and what they have bought.",
+        description = "Manage subscriber records and their service plans.",
         subcommands = {
             SubscriberCommand.Get.class,
             SubscriberCommand.SetFields.class,
             SubscriberCommand.Delete.class,
             SubscriberCommand.ListAll.class
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  nexus subscriber set jane --name Jane --plan gold"})
+/** Declares the subcommands and fields of {@code nexus subscriber}. */
 public final class SubscriberCommand {
 
-    @Command(name = "get", description = "Show one.")
+    @Command(
+            name = "get",
+            description = "Show a subscriber record.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus subscriber get jane"})
     static final class Get extends RecordVerbs.Get<SubscriberConfig> {
         @Override
         RecordType<SubscriberConfig> type() {
@@ -27,48 +34,58 @@ public final class SubscriberCommand {
         }
     }
 
-    @Command(name = "set", description = "Change the fields that are given, or make it; empty text clears a field.")
+    @Command(
+            name = "set",
+            description = {
+                "Create a subscriber record or change its fields.",
+                "Omitted fields keep their values, and an empty value clears a field."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus subscriber set jane --name Jane --plan gold"})
     static final class SetFields extends RecordVerbs.SetFields<SubscriberConfig> {
-        @Option(names = "--name", paramLabel = "TEXT", description = "name of the subscriber")
+        @Option(names = "--name", paramLabel = "TEXT", description = "Name of the subscriber.")
         @Nullable
         String name;
 
-        @Option(names = "--contact", paramLabel = "REF", description = "reference into the system that knows persons")
+        @Option(
+                names = "--contact",
+                paramLabel = "REF",
+                description = "Reference to the contact in an external system, such as a CRM.")
         @Nullable
         String contact;
 
-        @Option(names = "--plan", paramLabel = "PLAN", description = "service plan")
+        @Option(names = "--plan", paramLabel = "PLAN", description = "Service plan.")
         @Nullable
         String servicePlan;
 
-        @Option(names = "--realm", paramLabel = "REALM", description = "RADIUS realm")
+        @Option(names = "--realm", paramLabel = "REALM", description = "RADIUS realm.")
         @Nullable
         String realm;
 
-        @Option(names = "--isp", paramLabel = "ISP", description = "internet provider")
+        @Option(names = "--isp", paramLabel = "ISP", description = "ISP id.")
         @Nullable
         String ispId;
 
-        @Option(names = "--circuit-id", paramLabel = "TEXT", description = "Agent-Circuit-Id")
+        @Option(names = "--circuit-id", paramLabel = "TEXT", description = "Agent-Circuit-Id of the line.")
         @Nullable
         String circuitId;
 
-        @Option(names = "--remote-id", paramLabel = "TEXT", description = "Agent-Remote-Id")
+        @Option(names = "--remote-id", paramLabel = "TEXT", description = "Agent-Remote-Id of the line.")
         @Nullable
         String remoteId;
 
-        @Option(names = "--mac", paramLabel = "MAC", description = "aa:bb:cc:dd:ee:ff")
+        @Option(names = "--mac", paramLabel = "MAC", description = "MAC address, such as aa:bb:cc:dd:ee:ff.")
         @Nullable
         String mac;
 
-        @Option(names = "--status", paramLabel = "TEXT", description = "for example active, suspended")
+        @Option(names = "--status", paramLabel = "TEXT", description = "Status, such as active or suspended.")
         @Nullable
         String status;
 
         @Option(
                 names = "--option",
                 paramLabel = "KEY=VALUE",
-                description = "handed to the subscriber as it is; repeatable")
+                description = "Option that is passed to the subscriber unchanged. Repeatable.")
         Map<String, String> options = new LinkedHashMap<>();
 
         @Override
@@ -93,7 +110,11 @@ public final class SubscriberCommand {
         }
     }
 
-    @Command(name = "delete", description = "Delete one.")
+    @Command(
+            name = "delete",
+            description = "Delete a subscriber record.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus subscriber delete jane"})
     static final class Delete extends RecordVerbs.Delete<SubscriberConfig> {
         @Override
         RecordType<SubscriberConfig> type() {
@@ -101,7 +122,11 @@ public final class SubscriberCommand {
         }
     }
 
-    @Command(name = "list", description = "All, in the order of their ids.")
+    @Command(
+            name = "list",
+            description = "List subscriber records in id order.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus subscriber list --prefix ja"})
     static final class ListAll extends RecordVerbs.ListAll<SubscriberConfig> {
         @Override
         RecordType<SubscriberConfig> type() {
