@@ -39,53 +39,90 @@ import io.nexus.cli.command.record.ConflictsCommand;
 import io.nexus.cli.command.record.DeviceCommand;
 import io.nexus.cli.command.record.SessionCommand;
 import io.nexus.cli.command.record.SubscriberCommand;
+import java.util.List;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Which subcommands there are, in the order in which help lists them. */
+/** Builds the command tree, and lists the commands by task in {@code nexus --help}. */
 public final class Subcommands {
+    /** The indentation of a command name, and the gap between the name and its summary. */
+    private static final String GAP = "  ";
+
+    /** The commands for one task, under one heading of the help. */
+    private record Group(String heading, List<CommandLine> commands) {}
+
     private Subcommands() {}
 
     public static void addTo(CommandLine nexus) {
-        nexus.addSubcommand(new ServeCommand())
-                .addSubcommand(new JoinCommand())
-                .addSubcommand(new TokenCommand())
-                .addSubcommand(new DrainCommand())
-                .addSubcommand(new LeaveCommand())
-                .addSubcommand(new RemoveCommand())
-                .addSubcommand(new UpgradeCommand())
-                .addSubcommand(new StatusCommand())
-                .addSubcommand(new RingCommand())
-                .addSubcommand(new PoolCommand())
-                .addSubcommand(new GroupCommand())
-                .addSubcommand(new IspCommand())
-                .addSubcommand(new ReservationCommand())
-                .addSubcommand(new AllocateCommand())
-                .addSubcommand(new ConfirmCommand())
-                .addSubcommand(new RenewCommand())
-                .addSubcommand(new ReleaseCommand())
-                .addSubcommand(new LookupCommand())
-                .addSubcommand(new AllocationsCommand())
-                .addSubcommand(new ExportCommand())
-                .addSubcommand(new ImportCommand())
-                .addSubcommand(new WhoHadCommand())
-                .addSubcommand(new ExplainCommand())
-                .addSubcommand(new SubscriberCommand())
-                .addSubcommand(new SessionCommand())
-                .addSubcommand(new DeviceCommand())
-                .addSubcommand(new ConflictsCommand())
-                .addSubcommand(new KeyCommands.Get())
-                .addSubcommand(new KeyCommands.ListKeys())
-                .addSubcommand(new WatchCommand())
-                .addSubcommand(new ArchiveCommand())
-                .addSubcommand(new SegmentCommand())
-                .addSubcommand(new BackupCommand())
-                .addSubcommand(new RestoreCommand())
-                .addSubcommand(new VerifyCommand())
-                .addSubcommand(new DemoCommand())
-                .addSubcommand(bench())
-                .addSubcommand("completion", new AutoComplete.GenerateCompletion());
-        nexus.getSubcommands().values().forEach(Subcommands::withHelp);
+        List<Group> groups = groups();
+        groups.forEach(group -> group.commands().forEach(nexus::addSubcommand));
+        nexus.getSubcommands().values().forEach(Subcommands::addHelpOptions);
+        nexus.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        nexus.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> commandList(groups));
+    }
+
+    private static List<Group> groups() {
+        return List.of(
+                group(
+                        "Allocate addresses",
+                        new AllocateCommand(),
+                        new ConfirmCommand(),
+                        new RenewCommand(),
+                        new ReleaseCommand()),
+                group(
+                        "Look up and watch",
+                        new LookupCommand(),
+                        new AllocationsCommand(),
+                        new WhoHadCommand(),
+                        new ExplainCommand(),
+                        new KeyCommands.Get(),
+                        new KeyCommands.ListKeys(),
+                        new WatchCommand()),
+                group(
+                        "Configure pools",
+                        new PoolCommand(),
+                        new ReservationCommand(),
+                        new GroupCommand(),
+                        new IspCommand()),
+                group(
+                        "Manage records",
+                        new SubscriberCommand(),
+                        new SessionCommand(),
+                        new DeviceCommand(),
+                        new ConflictsCommand()),
+                group(
+                        "Run and inspect a cluster",
+                        new ServeCommand(),
+                        new StatusCommand(),
+                        new RingCommand(),
+                        new VerifyCommand()),
+                group(
+                        "Add, remove and upgrade nodes",
+                        new TokenCommand(),
+                        new JoinCommand(),
+                        new DrainCommand(),
+                        new LeaveCommand(),
+                        new RemoveCommand(),
+                        new UpgradeCommand()),
+                group(
+                        "Move, back up and recover data",
+                        new ExportCommand(),
+                        new ImportCommand(),
+                        new BackupCommand(),
+                        new RestoreCommand(),
+                        new SegmentCommand()),
+                group("Tools", new DemoCommand(), bench(), new ArchiveCommand(), completion(), new HelpCommand()));
+    }
+
+    /** Groups commands, each of which is an annotated object or a finished {@link CommandLine}. */
+    private static Group group(String heading, Object... commands) {
+        return new Group(
+                heading,
+                Stream.of(commands)
+                        .map(command -> command instanceof CommandLine line ? line : new CommandLine(command))
+                        .toList());
     }
 
     private static CommandLine bench() {
@@ -95,8 +132,46 @@ public final class Subcommands {
                 .addSubcommand(new BenchEchoCommand());
     }
 
-    private static void withHelp(CommandLine command) {
+    private static CommandLine completion() {
+        CommandLine completion = new CommandLine(new AutoComplete.GenerateCompletion()).setCommandName("completion");
+        completion
+                .getCommandSpec()
+                .usageMessage()
+                .description(
+                        "Print a completion script for bash or zsh.",
+                        "To enable completion in the current shell, run `source <(nexus completion)`.")
+                .optionListHeading("")
+                .footerHeading("%nExamples:%n")
+                .footer("  nexus completion > /etc/bash_completion.d/nexus");
+        return completion;
+    }
+
+    private static void addHelpOptions(CommandLine command) {
         command.getCommandSpec().mixinStandardHelpOptions(true);
-        command.getSubcommands().values().forEach(Subcommands::withHelp);
+        command.getSubcommands().values().forEach(Subcommands::addHelpOptions);
+    }
+
+    /** Renders one line per command. The summary of a command is the first element of its description. */
+    private static String commandList(List<Group> groups) {
+        int nameWidth = groups.stream()
+                .flatMap(group -> group.commands().stream())
+                .mapToInt(command -> command.getCommandName().length())
+                .max()
+                .orElseThrow();
+        StringBuilder list = new StringBuilder();
+        for (Group group : groups) {
+            list.append(String.format("%n%s:%n", group.heading()));
+            for (CommandLine command : group.commands()) {
+                String name = command.getCommandName();
+                String summary = command.getCommandSpec().usageMessage().description()[0];
+                list.append(GAP)
+                        .append(name)
+                        .append(" ".repeat(nameWidth - name.length()))
+                        .append(GAP)
+                        .append(summary)
+                        .append(System.lineSeparator());
+            }
+        }
+        return list.toString();
     }
 }
