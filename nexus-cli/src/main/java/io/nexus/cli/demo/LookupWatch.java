@@ -1,6 +1,7 @@
 package io.nexus.cli.demo;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.v1.LookupRequest;
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +20,7 @@ final class LookupWatch implements AutoCloseable {
     LookupWatch(String server, List<Ledger.Entry> entries) {
         this.server = server;
         this.entries = entries;
-        this.thread = new Thread(this::run, "lookup-watch");
-        thread.setDaemon(true);
+        this.thread = Threads.daemons("lookup-watch").newThread(this::run);
     }
 
     void start() {

@@ -5,8 +5,8 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ListAllocationsRequest;
 import io.nexus.api.v1.ListAllocationsResponse;
 import io.nexus.api.v1.QueryServiceGrpc;
+import io.nexus.cli.common.Responses;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /** Iterates over a paged list of allocations. Any node may serve each page, and the next page is prefetched. */
@@ -31,7 +31,7 @@ public final class AllocationPages {
         CompletableFuture<ListAllocationsResponse> asked = ask(request);
         long told = 0;
         while (true) {
-            ListAllocationsResponse page = join(asked);
+            ListAllocationsResponse page = Responses.await(asked);
             long left = limit == 0 ? Long.MAX_VALUE : limit - told;
             boolean isLast = page.getNextPageToken().isEmpty() || page.getAllocationsCount() >= left;
             if (!isLast) {
@@ -47,13 +47,5 @@ public final class AllocationPages {
 
     private CompletableFuture<ListAllocationsResponse> ask(ListAllocationsRequest.Builder request) {
         return client.ask(QueryServiceGrpc.getListAllocationsMethod(), request.build());
-    }
-
-    private static ListAllocationsResponse join(CompletableFuture<ListAllocationsResponse> asked) {
-        try {
-            return asked.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.cli.common.Responses;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class PoolPlan {
     /** Creates the missing pools. Blocks. */
     public void create(NexusClient client) {
         for (PoolSpec pool : fresh) {
-            ReservationPlan.join(client.createPool(CreatePoolRequest.newBuilder()
+            Responses.await(client.createPool(CreatePoolRequest.newBuilder()
                     .setSpec(withoutDraining(pool))
                     .build()));
         }
@@ -61,7 +62,7 @@ public final class PoolPlan {
         List<PoolSpec> ready = new ArrayList<>(drained);
         fresh.stream().filter(PoolSpec::getDraining).forEach(ready::add);
         for (PoolSpec pool : ready) {
-            ReservationPlan.join(client.updatePool(UpdatePoolRequest.newBuilder()
+            Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
                     .setSpec(PoolSpec.newBuilder().setId(pool.getId()).setDraining(true))
                     .addFields("draining")
                     .build()));

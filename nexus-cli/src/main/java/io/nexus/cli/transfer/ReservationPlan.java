@@ -6,6 +6,7 @@ import io.nexus.api.v1.ReserveResponse;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.Responses;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** Compares the reservations in a file with the cluster, and adds the new ones. It can be interrupted and run again. */
 public final class ReservationPlan {
@@ -35,7 +35,7 @@ public final class ReservationPlan {
         pools.retainAll(existing);
         List<ReservedRow> there = new ArrayList<>();
         for (String pool : pools) {
-            join(client.reservations().list(pool))
+            Responses.await(client.reservations().list(pool))
                     .getReservationsList()
                     .forEach(known -> there.add(ReservedRow.of(pool, known)));
         }
@@ -93,7 +93,7 @@ public final class ReservationPlan {
 
     private void take(ReservedRow row, CompletableFuture<ReserveResponse> answer) {
         try {
-            if (join(answer).getChanged()) {
+            if (Responses.await(answer).getChanged()) {
                 entered++;
             } else {
                 unchanged++;
@@ -108,15 +108,6 @@ public final class ReservationPlan {
                                     + System.lineSeparator()
                                     + "Imported reservations are kept. Run the same command again to continue.");
             }
-        }
-    }
-
-    /** Throws what the cluster answered. */
-    static <T> T join(CompletableFuture<T> asked) {
-        try {
-            return asked.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof NexusClientException failure ? failure : e;
         }
     }
 

@@ -3,7 +3,6 @@ package io.nexus.cli.command.allocation;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
-import io.nexus.cli.command.option.Iaid;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import java.util.List;
@@ -56,9 +55,6 @@ public final class AllocateCommand implements Callable<Integer> {
             description = "In a pool group, prefer pools with this prefix length.")
     int length;
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "lease time; default: the pool's")
-    long ttlSeconds;
-
     @Option(names = "--type", paramLabel = "TYPE", description = "Allocation type: ${COMPLETION-CANDIDATES}.")
     @Nullable
     Type type;
@@ -66,26 +62,14 @@ public final class AllocateCommand implements Callable<Integer> {
     @Option(names = "--mac", paramLabel = "MAC", description = "MAC address, stored with the allocation.")
     String mac = "";
 
-    @Option(names = "--duid", paramLabel = "HEX", description = "DHCPv6 client id")
-    String duid = "";
-
-    @Option(names = "--iaid", paramLabel = "N", converter = Iaid.class, description = "DHCPv6 identity association")
-    int iaid;
-
-    @Option(names = "--gateway", paramLabel = "ID", description = "through which gateway, kept with the allocation")
-    String gateway = "";
-
-    @Option(names = "--circuit", paramLabel = "ID", description = "on which circuit, kept with the allocation")
-    String circuit = "";
-
     @Option(
             names = "--offer",
             description =
                     "Make an offer, which expires unless it is confirmed. --ttl then sets the lifetime of the offer.")
     boolean offer;
 
-    @Option(names = "--request-id", paramLabel = "ID", description = "name of this request, to repeat it safely")
-    String requestId = "";
+    @Mixin
+    LeaseOptions lease = new LeaseOptions();
 
     @Override
     public Integer call() {
@@ -93,13 +77,13 @@ public final class AllocateCommand implements Callable<Integer> {
                 .setSubscriberId(subscriber)
                 .setPoolId(pool)
                 .setIp(ip)
-                .setTtlSeconds(ttlSeconds)
+                .setTtlSeconds(lease.ttlSeconds)
                 .setMac(mac)
-                .setDuid(duid)
-                .setIaid(iaid)
-                .setRequestId(requestId)
-                .setGatewayId(gateway)
-                .setCircuitId(circuit)
+                .setDuid(lease.duid)
+                .setIaid(lease.iaid)
+                .setRequestId(lease.requestId)
+                .setGatewayId(lease.gateway)
+                .setCircuitId(lease.circuit)
                 .setPrefixLength(length);
         if (type != null) {
             request.setAllocType(AllocType.valueOf("ALLOC_TYPE_" + type.name().toUpperCase(Locale.ROOT)));

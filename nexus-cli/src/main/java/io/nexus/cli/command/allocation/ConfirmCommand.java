@@ -3,7 +3,6 @@ package io.nexus.cli.command.allocation;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.RenewResponse;
-import io.nexus.cli.command.option.Iaid;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import java.util.List;
@@ -41,26 +40,11 @@ public final class ConfirmCommand implements Callable<Integer> {
     @Option(names = "--ip", paramLabel = "ADDRESS", description = "Confirm only if this is the offered address.")
     String ip = "";
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "lease time; default: the pool's")
-    long ttlSeconds;
-
     @Option(names = "--type", paramLabel = "TYPE", description = "Allocation type: ${COMPLETION-CANDIDATES}.")
     AllocateCommand.@Nullable Type type;
 
-    @Option(names = "--duid", paramLabel = "HEX", description = "DHCPv6 client id")
-    String duid = "";
-
-    @Option(names = "--iaid", paramLabel = "N", converter = Iaid.class, description = "DHCPv6 identity association")
-    int iaid;
-
-    @Option(names = "--request-id", paramLabel = "ID", description = "name of this request, to repeat it safely")
-    String requestId = "";
-
-    @Option(names = "--gateway", paramLabel = "ID", description = "through which gateway; default: as it was")
-    String gateway = "";
-
-    @Option(names = "--circuit", paramLabel = "ID", description = "on which circuit; default: as it was")
-    String circuit = "";
+    @Mixin
+    LeaseOptions lease = new LeaseOptions();
 
     @Override
     public Integer call() {
@@ -68,12 +52,12 @@ public final class ConfirmCommand implements Callable<Integer> {
                 .setSubscriberId(subscriber)
                 .setPoolId(pool)
                 .setIp(ip)
-                .setTtlSeconds(ttlSeconds)
-                .setDuid(duid)
-                .setIaid(iaid)
-                .setRequestId(requestId)
-                .setGatewayId(gateway)
-                .setCircuitId(circuit);
+                .setTtlSeconds(lease.ttlSeconds)
+                .setDuid(lease.duid)
+                .setIaid(lease.iaid)
+                .setRequestId(lease.requestId)
+                .setGatewayId(lease.gateway)
+                .setCircuitId(lease.circuit);
         if (type != null) {
             request.setAllocType(AllocType.valueOf("ALLOC_TYPE_" + type.name().toUpperCase(Locale.ROOT)));
         }

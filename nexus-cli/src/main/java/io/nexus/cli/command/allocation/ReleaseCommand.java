@@ -7,6 +7,7 @@ import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
 import io.nexus.cli.command.option.Iaid;
 import io.nexus.cli.command.option.NonEmptyText;
+import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.CommandException;
@@ -96,18 +97,14 @@ public final class ReleaseCommand implements Callable<Integer> {
     boolean decline;
 
     @Option(
-            names = "--request-id",
-            paramLabel = "ID",
-            converter = NonEmptyText.class,
-            description = "name of this request, to repeat it safely")
-    String requestId = "";
-
-    @Option(
             names = "--generation",
             paramLabel = "N",
             description =
                     "Fail with GENERATION_CHANGED unless the allocation has this generation, which JSON output shows.")
     long generation;
+
+    @Mixin
+    RequestIdOption requestId = new RequestIdOption();
 
     @Override
     public Integer call() {
@@ -139,7 +136,7 @@ public final class ReleaseCommand implements Callable<Integer> {
         ReleaseGatewayRequest request = ReleaseGatewayRequest.newBuilder()
                 .setGatewayId(through)
                 .setPoolId(pool)
-                .setRequestId(requestId)
+                .setRequestId(requestId.id)
                 .build();
         ReleaseGatewayResponse response = server.call(client -> client.bulk().releaseGateway(request));
         if (server.json()) {
@@ -162,7 +159,7 @@ public final class ReleaseCommand implements Callable<Integer> {
                 .setIp(ip)
                 .setDuid(duid)
                 .setIaid(iaid)
-                .setRequestId(requestId)
+                .setRequestId(requestId.id)
                 .setGeneration(generation)
                 .build();
         ReleaseResponse response = server.call(client -> {
@@ -171,7 +168,7 @@ public final class ReleaseCommand implements Callable<Integer> {
                         .releaseSubscriber(ReleaseAllRequest.newBuilder()
                                 .setSubscriberId(subscriber)
                                 .setPoolId(pool)
-                                .setRequestId(requestId)
+                                .setRequestId(requestId.id)
                                 .build());
             }
             return decline ? client.decline(request) : client.release(request);

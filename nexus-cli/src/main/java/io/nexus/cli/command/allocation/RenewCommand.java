@@ -4,7 +4,6 @@ import io.nexus.api.v1.RenewAllRequest;
 import io.nexus.api.v1.RenewAllResponse;
 import io.nexus.api.v1.RenewRequest;
 import io.nexus.api.v1.RenewResponse;
-import io.nexus.cli.command.option.Iaid;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.CommandException;
@@ -43,18 +42,6 @@ public final class RenewCommand implements Callable<Integer> {
             description = "Renew all of the subscriber's leases, for every DHCPv6 client, in all pools or in --pool.")
     boolean all;
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "lease time from now; default: the pool's")
-    long ttlSeconds;
-
-    @Option(names = "--duid", paramLabel = "HEX", description = "DHCPv6 client id")
-    String duid = "";
-
-    @Option(names = "--iaid", paramLabel = "N", converter = Iaid.class, description = "DHCPv6 identity association")
-    int iaid;
-
-    @Option(names = "--request-id", paramLabel = "ID", description = "name of this request, to repeat it safely")
-    String requestId = "";
-
     @Option(
             names = "--generation",
             paramLabel = "N",
@@ -62,11 +49,8 @@ public final class RenewCommand implements Callable<Integer> {
                     "Fail with GENERATION_CHANGED unless the allocation has this generation, which JSON output shows.")
     long generation;
 
-    @Option(names = "--gateway", paramLabel = "ID", description = "through which gateway; default: as it was")
-    String gateway = "";
-
-    @Option(names = "--circuit", paramLabel = "ID", description = "on which circuit; default: as it was")
-    String circuit = "";
+    @Mixin
+    LeaseOptions lease = new LeaseOptions();
 
     @Override
     public Integer call() {
@@ -79,13 +63,13 @@ public final class RenewCommand implements Callable<Integer> {
         RenewRequest request = RenewRequest.newBuilder()
                 .setSubscriberId(subscriber)
                 .setPoolId(pool)
-                .setTtlSeconds(ttlSeconds)
-                .setDuid(duid)
-                .setIaid(iaid)
-                .setRequestId(requestId)
+                .setTtlSeconds(lease.ttlSeconds)
+                .setDuid(lease.duid)
+                .setIaid(lease.iaid)
+                .setRequestId(lease.requestId)
                 .setGeneration(generation)
-                .setGatewayId(gateway)
-                .setCircuitId(circuit)
+                .setGatewayId(lease.gateway)
+                .setCircuitId(lease.circuit)
                 .build();
         RenewResponse response = server.call(client -> client.renew(request));
         if (server.json()) {
@@ -97,15 +81,15 @@ public final class RenewCommand implements Callable<Integer> {
     }
 
     private int renewAll() {
-        if (!duid.isEmpty() || iaid != 0 || generation != 0) {
+        if (!lease.duid.isEmpty() || lease.iaid != 0 || generation != 0) {
             throw new CommandException(
                     ExitCode.USAGE, "--all can be combined only with a subscriber, --pool, --ttl and --request-id.");
         }
         RenewAllRequest request = RenewAllRequest.newBuilder()
                 .setSubscriberId(subscriber)
                 .setPoolId(pool)
-                .setTtlSeconds(ttlSeconds)
-                .setRequestId(requestId)
+                .setTtlSeconds(lease.ttlSeconds)
+                .setRequestId(lease.requestId)
                 .build();
         RenewAllResponse response = server.call(client -> client.bulk().renewSubscriber(request));
         if (server.json()) {

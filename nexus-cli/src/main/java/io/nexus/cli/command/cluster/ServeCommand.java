@@ -2,6 +2,7 @@ package io.nexus.cli.command.cluster;
 
 import io.nexus.api.cluster.bootstrap.JoinRefusedException;
 import io.nexus.api.cluster.identity.DataDirectoryException;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.node.NexusNode;
@@ -73,13 +74,10 @@ public final class ServeCommand implements Callable<Integer> {
         SLF4JBridgeHandler.install();
         NexusNode node = new NexusNode(config, Version.number(), machineName(), ServeCommand::fatal);
         CountDownLatch stopped = new CountDownLatch(1);
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> {
-                            stop(node);
-                            stopped.countDown();
-                        },
-                        "nexus-stop"));
+        Runtime.getRuntime().addShutdownHook(Threads.named("nexus-stop").newThread(() -> {
+            stop(node);
+            stopped.countDown();
+        }));
         try {
             node.start();
         } catch (IOException | RuntimeException e) {
@@ -121,9 +119,7 @@ public final class ServeCommand implements Callable<Integer> {
      * Closes the node with a timeout, because Ratis can hang while closing. Acknowledged writes are already on disk.
      */
     private static void stop(NexusNode node) {
-        Thread closing = new Thread(node::close, "nexus-close");
-        closing.setDaemon(true);
-        closing.start();
+        Thread closing = Threads.daemons("nexus-close").start(node::close);
         try {
             closing.join(STOP_MILLIS);
         } catch (InterruptedException e) {

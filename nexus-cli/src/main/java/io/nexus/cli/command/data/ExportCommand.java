@@ -10,6 +10,7 @@ import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.Export;
@@ -22,8 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -120,7 +119,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private List<Pool> chosen(NexusClient client) {
-        ListPoolsResponse answer = join(client.listPools(""));
+        ListPoolsResponse answer = Responses.await(client.listPools(""));
         List<Pool> all = answer.getPoolsList();
         List<Pool> found = all.stream()
                 .filter(pool -> pools.isEmpty() || pools.contains(pool.getSpec().getId()))
@@ -150,14 +149,6 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private static <T> T join(CompletableFuture<T> asked) {
-        try {
-            return asked.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
-        }
-    }
-
     private void write(NexusClient client, List<Pool> chosen, PrintWriter out, @Nullable ProgressBar bar) {
         Export export = new Export(out, format);
         export.head(only.kind());
@@ -167,7 +158,9 @@ public final class ExportCommand implements Callable<Integer> {
         if (has(Export.Kind.RESERVATION)) {
             for (Pool pool : chosen) {
                 String id = pool.getSpec().getId();
-                join(client.reservations().list(id)).getReservationsList().forEach(row -> export.reservation(id, row));
+                Responses.await(client.reservations().list(id))
+                        .getReservationsList()
+                        .forEach(row -> export.reservation(id, row));
             }
         }
         if (has(Export.Kind.ALLOCATION)) {

@@ -1,7 +1,6 @@
 package io.nexus.cli.command.data;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.NexusClientException;
 import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
@@ -9,6 +8,7 @@ import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.transfer.ImportFile;
@@ -35,8 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,7 +113,7 @@ public final class ImportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         try (NexusClient client = cluster.client()) {
             Map<String, PoolSpec> existing = new TreeMap<>();
-            for (Pool known : join(client.listPools("")).getPoolsList()) {
+            for (Pool known : Responses.await(client.listPools("")).getPoolsList()) {
                 existing.put(known.getSpec().getId(), known.getSpec());
             }
             ImportFile read = read(existing);
@@ -163,7 +161,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     private void compare(NexusClient client, ImportPlan plan, Map<String, PoolSpec> existing) {
         long there = 0;
-        for (Pool known : join(client.listPools("")).getPoolsList()) {
+        for (Pool known : Responses.await(client.listPools("")).getPoolsList()) {
             there += plan.pools().contains(known.getSpec().getId()) ? known.getAllocated() : 0;
         }
         ProgressBar bar = new ProgressBar(cluster.err(), System.console() != null, "compare", there);
@@ -238,13 +236,5 @@ public final class ImportCommand implements Callable<Integer> {
                             row.detail()))));
         });
         cluster.print("The conflicting rows are in " + to);
-    }
-
-    private static <T> T join(CompletableFuture<T> asked) {
-        try {
-            return asked.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof NexusClientException failure ? failure : e;
-        }
     }
 }
