@@ -14,6 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus allocate}, which allocates or offers an address. */
 @Command(
         name = "allocate",
         description = {
@@ -25,7 +26,6 @@ import picocli.CommandLine.Parameters;
             "  nexus allocate jane --pool homes --ttl 3600",
             "  nexus allocate jane --pool homes6 --duid 000300013c846a12878e --iaid 1"
         })
-/** Implements {@code nexus allocate}, which allocates or offers an address. */
 public final class AllocateCommand implements Callable<Integer> {
     enum Type {
         session,

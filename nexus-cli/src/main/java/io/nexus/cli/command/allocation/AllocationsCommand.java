@@ -23,6 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
+/** Implements {@code nexus allocations}, which lists allocations page by page. */
 @Command(
         name = "allocations",
         description = {
@@ -33,7 +34,6 @@ import picocli.CommandLine.TypeConversionException;
         footerHeading = "%nExamples:%n",
         footer = {"  nexus allocations --pool homes --expiring 12h", "  nexus allocations --gateway bng-1 --output csv"
         })
-/** Implements {@code nexus allocations}, which lists allocations page by page. */
 public final class AllocationsCommand implements Callable<Integer> {
     /** The output format. */
     enum Format {

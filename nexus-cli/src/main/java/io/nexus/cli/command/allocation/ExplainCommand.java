@@ -18,6 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus explain}, which describes an address or subscriber, or dry-runs an allocation. */
 @Command(
         name = "explain",
         description = {
@@ -29,7 +30,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus explain 100.64.0.2", "  nexus explain jane --pool homes"})
-/** Implements {@code nexus explain}, which describes an address or subscriber, or dry-runs an allocation. */
 public final class ExplainCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

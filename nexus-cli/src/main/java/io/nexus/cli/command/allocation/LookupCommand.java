@@ -14,6 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus lookup}, which finds allocations by subscriber or by address. */
 @Command(
         name = "lookup",
         description = {
@@ -23,7 +24,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus lookup 100.64.0.2", "  nexus lookup jane --max-staleness 500"})
-/** Implements {@code nexus lookup}, which finds allocations by subscriber or by address. */
 public final class LookupCommand implements Callable<Integer> {
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}(/\\d+)?");
     /** An IPv6 address has a double colon or eight groups; a MAC has six groups and neither. */

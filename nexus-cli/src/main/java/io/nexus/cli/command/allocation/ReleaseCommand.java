@@ -20,6 +20,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Implements {@code nexus release}, which releases or declines addresses of a subscriber, or releases those of a BNG.
+ */
 @Command(
         name = "release",
         description = {
@@ -33,9 +36,6 @@ import picocli.CommandLine.Parameters;
             "  nexus release jane --all",
             "  nexus release --all-of-gateway bng-1"
         })
-/**
- * Implements {@code nexus release}, which releases or declines addresses of a subscriber, or releases those of a BNG.
- */
 public final class ReleaseCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

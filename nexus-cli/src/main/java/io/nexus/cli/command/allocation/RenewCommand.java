@@ -15,6 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus renew}, which extends one lease or all leases of a subscriber. */
 @Command(
         name = "renew",
         description = {
@@ -23,7 +24,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus renew jane --pool homes --ttl 7200", "  nexus renew jane --all"})
-/** Implements {@code nexus renew}, which extends one lease or all leases of a subscriber. */
 public final class RenewCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

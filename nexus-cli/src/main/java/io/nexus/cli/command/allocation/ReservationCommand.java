@@ -18,13 +18,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements the subcommands of {@code nexus reservation}. */
 @Command(
         name = "reservation",
         description = "Reserve addresses for a subscriber, DUID or MAC address.",
         subcommands = {ReservationCommand.Add.class, ReservationCommand.ListAll.class, ReservationCommand.Remove.class},
         footerHeading = "%nExamples:%n",
         footer = {"  nexus reservation add homes 100.64.0.10 --subscriber jane"})
-/** Implements the subcommands of {@code nexus reservation}. */
 public final class ReservationCommand {
 
     @Command(

@@ -26,6 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** Implements {@code nexus watch}, which prints a watch stream and resumes it on another node after a failure. */
 @Command(
         name = "watch",
         description = {
@@ -37,7 +38,6 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  nexus watch --pool homes --changes-only", "  nexus watch --prefix /nexus/subscribers --output json"
         })
-/** Implements {@code nexus watch}, which prints a watch stream and resumes it on another node after a failure. */
 public final class WatchCommand implements Callable<Integer> {
     private static final long PAUSE_NANOS = 1_000_000_000L;
 

@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
+/** Implements {@code nexus whohad}, which queries the history of an address. */
 @Command(
         name = "whohad",
         description = {
@@ -38,7 +39,6 @@ import picocli.CommandLine.TypeConversionException;
             "  nexus whohad 100.64.0.2 --at 2026-03-01T10:00Z",
             "  nexus whohad 100.64.0.2 --from 2026-03-01T00:00Z --csv"
         })
-/** Implements {@code nexus whohad}, which queries the history of an address. */
 public final class WhoHadCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

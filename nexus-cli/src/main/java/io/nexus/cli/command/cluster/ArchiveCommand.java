@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
+/** Implements {@code nexus archive}, the training run from which the JVM builds a class data sharing archive. */
 @Command(
         name = "archive",
         description = {
@@ -17,7 +18,6 @@ import picocli.CommandLine.Command;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus archive"})
-/** Implements {@code nexus archive}, the training run from which the JVM builds a class data sharing archive. */
 public final class ArchiveCommand implements Callable<Integer> {
     /** The launcher sets this property, and tells the JVM to write the archive when this command exits. */
     private static final String FILE = "nexus.archive";

@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+/** Implements {@code nexus demo}, which starts or stops the local cluster of {@code scripts/quickstart}. */
 @Command(
         name = "demo",
         description = {
@@ -32,7 +33,6 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus demo", "  nexus demo check --base-port 19000", "  nexus demo stop"})
-/** Implements {@code nexus demo}, which starts or stops the local cluster of {@code scripts/quickstart}. */
 public final class DemoCommand implements Callable<Integer> {
     enum Action {
         run,

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** Implements {@code nexus drain}, which marks a node as draining and waits for its leaderships to move. */
 @Command(
         name = "drain",
         description = {
@@ -23,7 +24,6 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus drain n2", "  nexus drain n2 --undo"})
-/** Implements {@code nexus drain}, which marks a node as draining and waits for its leaderships to move. */
 public final class DrainCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

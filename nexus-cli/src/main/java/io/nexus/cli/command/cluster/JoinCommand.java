@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus join}, which stores a join instruction in the data directory and then runs the node. */
 @Command(
         name = "join",
         description = {
@@ -22,7 +23,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus join n1.example.net:9000 --token TOKEN --config nexus.yaml"})
-/** Implements {@code nexus join}, which stores a join instruction in the data directory and then runs the node. */
 public final class JoinCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "HOST:PORT",

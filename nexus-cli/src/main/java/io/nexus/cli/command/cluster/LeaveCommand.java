@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** Implements {@code nexus leave}, which decommissions a running node and waits until it is no longer a member. */
 @Command(
         name = "leave",
         description = {
@@ -20,7 +21,6 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus leave n2"})
-/** Implements {@code nexus leave}, which decommissions a running node and waits until it is no longer a member. */
 public final class LeaveCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

@@ -12,6 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus remove}, which removes a dead node from the membership. */
 @Command(
         name = "remove",
         description = {
@@ -21,7 +22,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus remove --dead n2"})
-/** Implements {@code nexus remove}, which removes a dead node from the membership. */
 public final class RemoveCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

@@ -29,6 +29,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+/** Implements {@code nexus serve}, which loads the configuration and runs a node in this process. */
 @Command(
         name = "serve",
         description = {
@@ -37,7 +38,6 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus serve", "  nexus serve --config /etc/nexus/nexus.yaml --check-config"})
-/** Implements {@code nexus serve}, which loads the configuration and runs a node in this process. */
 public final class ServeCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(ServeCommand.class);
     private static final long STOP_MILLIS = 35_000;

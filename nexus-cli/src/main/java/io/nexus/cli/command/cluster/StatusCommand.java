@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** Implements {@code nexus status}, which prints one node's view of the cluster. */
 @Command(
         name = "status",
         description = {
@@ -24,7 +25,6 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus status --wait 30", "  nexus status --server n2.example.net:9000 --watch"})
-/** Implements {@code nexus status}, which prints one node's view of the cluster. */
 public final class StatusCommand implements Callable<Integer> {
     private static final int ID_SHOWN = 8;
     private static final long POLL_NANOS = 200_000_000;

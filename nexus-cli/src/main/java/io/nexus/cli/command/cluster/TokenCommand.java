@@ -15,13 +15,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** Implements {@code nexus token create}, which prints a join token and the matching {@code nexus join} command. */
 @Command(
         name = "token",
         description = "Create join tokens for new nodes.",
         subcommands = TokenCommand.Create.class,
         footerHeading = "%nExamples:%n",
         footer = {"  nexus token create"})
-/** Implements {@code nexus token create}, which prints a join token and the matching {@code nexus join} command. */
 public final class TokenCommand {
     @Command(
             name = "create",

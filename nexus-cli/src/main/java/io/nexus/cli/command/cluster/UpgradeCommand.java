@@ -23,13 +23,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** Implements the subcommands of {@code nexus upgrade}, which show and raise the cluster's feature level. */
 @Command(
         name = "upgrade",
         description = "Show or finalize a rolling upgrade.",
         subcommands = {UpgradeCommand.Show.class, UpgradeCommand.Finalize.class},
         footerHeading = "%nExamples:%n",
         footer = {"  nexus upgrade status", "  nexus upgrade finalize"})
-/** Implements the subcommands of {@code nexus upgrade}, which show and raise the cluster's feature level. */
 public final class UpgradeCommand {
     @Command(
             name = "status",

@@ -33,6 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** Implements {@code nexus verify}, which runs a cluster-wide audit and prints its report. */
 @Command(
         name = "verify",
         description = {
@@ -42,7 +43,6 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus verify", "  nexus verify --segment 0,3"})
-/** Implements {@code nexus verify}, which runs a cluster-wide audit and prints its report. */
 public final class VerifyCommand implements Callable<Integer> {
     private static final int SHOWN_MAX = 20;
     private static final int ALL = -1;

@@ -27,6 +27,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Implements {@code nexus backup}, and provides the connection and error handling that {@code nexus restore} shares.
+ */
 @Command(
         name = "backup",
         description = {
@@ -36,9 +39,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus backup /backups/monday", "  nexus backup /backups/tuesday --since /backups/monday"})
-/**
- * Implements {@code nexus backup}, and provides the connection and error handling that {@code nexus restore} shares.
- */
 public final class BackupCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

@@ -31,6 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** Implements {@code nexus export}, which writes pools, reservations and allocations as JSON lines or CSV. */
 @Command(
         name = "export",
         description = {
@@ -40,7 +41,6 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus export --to nexus.jsonl", "  nexus export --pool homes --format csv"})
-/** Implements {@code nexus export}, which writes pools, reservations and allocations as JSON lines or CSV. */
 public final class ExportCommand implements Callable<Integer> {
     private static final int CATALOGUE = 0;
 

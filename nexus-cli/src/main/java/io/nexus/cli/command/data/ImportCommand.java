@@ -41,6 +41,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus import}: it validates a file, compares it with the cluster and optionally applies it. */
 @Command(
         name = "import",
         description = {
@@ -51,7 +52,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus import nexus.jsonl", "  nexus import leases.csv --pool homes --zone UTC --apply"})
-/** Implements {@code nexus import}: it validates a file, compares it with the cluster and optionally applies it. */
 public final class ImportCommand implements Callable<Integer> {
     private static final int PROBLEMS_SHOWN = 20;
 

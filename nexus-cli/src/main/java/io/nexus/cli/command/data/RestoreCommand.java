@@ -22,6 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus restore}, which verifies a backup and restores all or part of it. */
 @Command(
         name = "restore",
         description = {
@@ -32,7 +33,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus restore /backups/tuesday --check", "  nexus restore /backups/tuesday --pool homes"})
-/** Implements {@code nexus restore}, which verifies a backup and restores all or part of it. */
 public final class RestoreCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

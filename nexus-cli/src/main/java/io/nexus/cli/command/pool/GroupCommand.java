@@ -21,6 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements the subcommands of {@code nexus group}, which manage pool groups. */
 @Command(
         name = "group",
         description = {
@@ -36,7 +37,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus group create residential homes homes-2"})
-/** Implements the subcommands of {@code nexus group}, which manage pool groups. */
 public final class GroupCommand {
 
     @Command(

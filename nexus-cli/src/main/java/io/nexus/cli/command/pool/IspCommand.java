@@ -25,13 +25,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements the subcommands of {@code nexus isp}. */
 @Command(
         name = "isp",
         description = "Manage ISPs: realms, pools, DNS and RADIUS attributes.",
         subcommands = {IspCommand.ListAll.class, IspCommand.Show.class, IspCommand.Set.class, IspCommand.Delete.class},
         footerHeading = "%nExamples:%n",
         footer = {"  nexus isp set acme --realm acme.example --pool homes"})
-/** Implements the subcommands of {@code nexus isp}. */
 public final class IspCommand {
     enum SecondLine {
         allow,

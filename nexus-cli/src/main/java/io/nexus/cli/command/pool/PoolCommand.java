@@ -26,6 +26,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Implements {@code nexus pool} with its {@code create}, {@code list} and {@code show} subcommands, and prints pools.
+ */
 @Command(
         name = "pool",
         description = "Create, inspect, change and delete pools.",
@@ -38,9 +41,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus pool create homes --cidr 100.64.0.0/16", "  nexus pool show homes"})
-/**
- * Implements {@code nexus pool} with its {@code create}, {@code list} and {@code show} subcommands, and prints pools.
- */
 public final class PoolCommand {
     @Command(
             name = "create",

@@ -15,6 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Implements {@code nexus pool update}, which changes only the fields that the command line names. */
 @Command(
         name = "update",
         description = {
@@ -25,7 +26,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus pool update homes --ttl 7200 --threshold 80,95", "  nexus pool update homes --drain"})
-/** Implements {@code nexus pool update}, which changes only the fields that the command line names. */
 final class PoolUpdateCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

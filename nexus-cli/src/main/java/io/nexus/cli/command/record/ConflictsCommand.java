@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** Implements {@code nexus conflicts}, which lists the record conflicts that one node has resolved. */
 @Command(
         name = "conflicts",
         description = {
@@ -19,7 +20,6 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus conflicts --limit 20"})
-/** Implements {@code nexus conflicts}, which lists the record conflicts that one node has resolved. */
 public final class ConflictsCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();

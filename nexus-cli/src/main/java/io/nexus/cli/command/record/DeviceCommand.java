@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** Declares the subcommands and fields of {@code nexus device}. */
 @Command(
         name = "device",
         description = "Manage records of provisioned devices, such as ONTs.",
@@ -18,7 +19,6 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus device set ont-17 --serial ALCL1234 --subscriber jane"})
-/** Declares the subcommands and fields of {@code nexus device}. */
 public final class DeviceCommand {
 
     @Command(

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** Declares the subcommands and fields of {@code nexus session}. */
 @Command(
         name = "session",
         description = {
@@ -21,7 +22,6 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus session set jane --bng bng-1 --state active"})
-/** Declares the subcommands and fields of {@code nexus session}. */
 public final class SessionCommand {
 
     @Command(

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** Declares the subcommands and fields of {@code nexus subscriber}. */
 @Command(
         name = "subscriber",
         description = "Manage subscriber records and their service plans.",
@@ -19,7 +20,6 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus subscriber set jane --name Jane --plan gold"})
-/** Declares the subcommands and fields of {@code nexus subscriber}. */
 public final class SubscriberCommand {
 
     @Command(
