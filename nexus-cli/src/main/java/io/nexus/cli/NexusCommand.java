@@ -72,21 +72,21 @@ public final class NexusCommand {
     }
 
     private static int report(Exception failure, PrintWriter err) {
-        if (failure instanceof NexusClientException refused) {
-            ExitCode code = ExitCode.of(refused);
-            String reason = refused.reason().isEmpty() ? "" : " [" + refused.reason() + "]";
-            err.println(Colors.detect().red("error: ") + refused.getMessage() + reason);
-            String next = nextStep(code, refused);
+        if (failure instanceof NexusClientException clientError) {
+            ExitCode code = ExitCode.of(clientError);
+            String reason = clientError.reason().isEmpty() ? "" : " [" + clientError.reason() + "]";
+            err.println(Colors.detect().red("error: ") + clientError.getMessage() + reason);
+            String next = nextStep(code, clientError);
             if (!next.isEmpty()) {
                 err.println(next);
             }
             err.flush();
             return code.code();
         }
-        if (failure instanceof CommandException stopped) {
-            err.println(Colors.detect().red("error: ") + stopped.getMessage());
+        if (failure instanceof CommandException commandError) {
+            err.println(Colors.detect().red("error: ") + commandError.getMessage());
             err.flush();
-            return stopped.code().code();
+            return commandError.code().code();
         }
         err.println(Colors.detect().red("error: ") + failure);
         failure.printStackTrace(err);
@@ -94,20 +94,20 @@ public final class NexusCommand {
         return ExitCode.FAILED.code();
     }
 
-    private static String nextStep(ExitCode code, NexusClientException refused) {
+    private static String nextStep(ExitCode code, NexusClientException clientError) {
         return switch (code) {
             case UNAVAILABLE ->
-                refused.reason().isEmpty()
+                clientError.reason().isEmpty()
                         ? "Check that a node is running at that address. Start one with `nexus serve`, or name other"
                                 + " nodes with --server HOST:PORT,HOST:PORT."
                         : "Run `nexus status` for details.";
             case UNKNOWN ->
-                refused.requestId().isEmpty() || refused.reason().equals(Failure.RETRY_EXPIRED)
+                clientError.requestId().isEmpty() || clientError.reason().equals(Failure.RETRY_EXPIRED)
                         ? "The request may have been applied. Check the current state before you run the command again."
                         : "The request may have been applied. To retry without a second effect, add --request-id "
-                                + refused.requestId();
+                                + clientError.requestId();
             case NOT_FOUND ->
-                refused.reason().equals("NO_SUCH_POOL") ? "Run `nexus pool list` to see the existing pools." : "";
+                clientError.reason().equals("NO_SUCH_POOL") ? "Run `nexus pool list` to see the existing pools." : "";
             default -> "";
         };
     }

@@ -28,26 +28,26 @@ public record AgeLimit(@Nullable Duration max) {
     }
 
     /** Returns the staleness that came with the rows, or -1 for an older node, whose missing value would read as 0. */
-    static long age(DescribeBackupResponse cluster, long said) {
-        return cluster.getAgesMsCount() < cluster.getPositionsCount() ? -1 : said;
+    static long age(DescribeBackupResponse cluster, long reportedMillis) {
+        return cluster.getAgesMsCount() < cluster.getPositionsCount() ? -1 : reportedMillis;
     }
 
     /**
      * Checks the staleness of the given segments.
      *
-     * @throws BackupFailure if a segment may exceed the limit
+     * @throws BackupException if a segment may exceed the limit
      */
     void require(Map<Integer, Long> ages) {
         if (max == null) {
             return;
         }
-        String old = ages.entrySet().stream()
+        String staleSegments = ages.entrySet().stream()
                 .filter(age -> age.getValue() < 0 || age.getValue() > max.toMillis())
                 .map(age -> age.getKey() + (age.getValue() < 0 ? " (unknown)" : " (" + age.getValue() / 1_000 + " s)"))
                 .collect(Collectors.joining(", "));
-        if (!old.isEmpty()) {
-            throw BackupFailure.stale("The node's replicas of these segments may be older than " + max.toSeconds()
-                    + " s: " + old
+        if (!staleSegments.isEmpty()) {
+            throw BackupException.stale("The node's replicas of these segments may be older than " + max.toSeconds()
+                    + " s: " + staleSegments
                     + ". The node is partitioned, or the segments have no leader. Use another node, or accept"
                     + " this with --max-age or --any-age.");
         }

@@ -23,9 +23,9 @@ public final class BackupChain {
     private final List<Link> links;
 
     @FunctionalInterface
-    private interface PartOf {
+    private interface PartSelector {
         @Nullable
-        Part in(Manifest manifest);
+        Part select(Manifest manifest);
     }
 
     private record Link(Path directory, Manifest manifest) {}
@@ -39,31 +39,31 @@ public final class BackupChain {
     /**
      * Reads the manifests of a backup and its bases.
      *
-     * @throws BackupFailure if a manifest is missing or has been replaced
+     * @throws BackupException if a manifest is missing or has been replaced
      */
     public static BackupChain open(Path directory) throws IOException {
         List<Link> links = new ArrayList<>();
-        Path at = directory.toAbsolutePath().normalize();
+        Path current = directory.toAbsolutePath().normalize();
         String expected = null;
         while (true) {
-            if (!Files.isRegularFile(at.resolve(Manifest.NAME))) {
-                throw new BackupFailure(at + " is not a backup, because it has no " + Manifest.NAME + "."
+            if (!Files.isRegularFile(current.resolve(Manifest.NAME))) {
+                throw new BackupException(current + " is not a backup, because it has no " + Manifest.NAME + "."
                         + (links.isEmpty()
                                 ? ""
                                 : " The backup " + links.get(links.size() - 1).directory + " builds on it."));
             }
-            if (expected != null && !expected.equals(RowFile.sha256(at.resolve(Manifest.NAME)))) {
-                throw new BackupFailure(at + " is not the backup that " + links.get(links.size() - 1).directory
+            if (expected != null && !expected.equals(RowFile.sha256(current.resolve(Manifest.NAME)))) {
+                throw new BackupException(current + " is not the backup that " + links.get(links.size() - 1).directory
                         + " builds on: its manifest has a different checksum.");
             }
-            Manifest manifest = Manifest.read(at);
-            links.add(new Link(at, manifest));
+            Manifest manifest = Manifest.read(current);
+            links.add(new Link(current, manifest));
             String base = manifest.base();
             if (base == null) {
                 return new BackupChain(links);
             }
             expected = manifest.baseSha256();
-            at = at.resolveSibling(base).normalize();
+            current = current.resolveSibling(base).normalize();
         }
     }
 
@@ -85,11 +85,11 @@ public final class BackupChain {
         return rows(Manifest::records);
     }
 
-    private Rows rows(PartOf of) throws IOException {
+    private Rows rows(PartSelector selector) throws IOException {
         List<RowFile.Reader> files = new ArrayList<>();
         try {
             for (Link link : links) {
-                Part part = of.in(link.manifest);
+                Part part = selector.select(link.manifest);
                 if (part == null) {
                     break;
                 }
@@ -110,7 +110,7 @@ public final class BackupChain {
     /**
      * Checks the checksum of every file, and the rows of each segment and the records against their digest.
      *
-     * @throws BackupFailure if the backup is corrupt
+     * @throws BackupException if the backup is corrupt
      */
     public void verify() throws IOException {
         for (Link link : links) {
@@ -118,7 +118,7 @@ public final class BackupChain {
                 String file = part.file();
                 if (file != null
                         && !RowFile.sha256(link.directory.resolve(file)).equals(part.sha256())) {
-                    throw new BackupFailure(
+                    throw new BackupException(
                             link.directory.resolve(file) + " is damaged: its checksum does not match the manifest.");
                 }
             }
@@ -137,15 +137,15 @@ public final class BackupChain {
         }
     }
 
-    private void require(boolean isWhole, String what) {
-        if (!isWhole) {
-            throw new BackupFailure(
-                    what + " of " + directory + " is damaged: its rows do not match the digest in the manifest.");
+    private void require(boolean isIntact, String subject) {
+        if (!isIntact) {
+            throw new BackupException(
+                    subject + " of " + directory + " is damaged: its rows do not match the digest in the manifest.");
         }
     }
 
     /** Returns an id for this backup: the first 64 bits of its manifest's SHA-256. */
-    long number() throws IOException {
+    long id() throws IOException {
         return HexFormat.fromHexDigitsToLong(RowFile.sha256(directory.resolve(Manifest.NAME)), 0, Long.BYTES * 2);
     }
 

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * final name atomically, once everything is on disk.
  */
 public final class BackupRun {
-    private static final String RECORDS = "records.rows.gz";
+    private static final String RECORDS_FILE = "records.rows.gz";
 
     private final BackupServiceBlockingStub node;
     private final Path target;
@@ -52,7 +52,7 @@ public final class BackupRun {
     /** Receives the progress of a backup or restore. */
     @FunctionalInterface
     public interface Progress {
-        void at(long rows, long expected, String what);
+        void update(long rows, long expected, String note);
     }
 
     /**
@@ -77,22 +77,22 @@ public final class BackupRun {
     /**
      * Blocks until the backup is on disk.
      *
-     * @throws BackupFailure if the backup cannot be made or would be too stale
+     * @throws BackupException if the backup cannot be made or would be too stale
      */
     public Manifest run() throws IOException {
         if (Files.exists(target)) {
-            throw new BackupFailure(target + " already exists. Name a new directory.");
+            throw new BackupException(target + " already exists. Name a new directory.");
         }
         DescribeBackupResponse cluster = node.describeBackup(DescribeBackupRequest.getDefaultInstance());
         if (cluster.getClusterId().isEmpty()) {
-            throw new BackupFailure("The node has not joined a cluster yet.");
+            throw new BackupException("The node has not joined a cluster yet.");
         }
         checkBase(cluster.getClusterId());
         Map<Integer, Long> ages = AgeLimit.ages(cluster);
         maxAge.require(ages);
-        Path draft = target.resolveSibling(target.getFileName() + ".part");
-        delete(draft);
-        Files.createDirectories(draft);
+        Path stagingDir = target.resolveSibling(target.getFileName() + ".part");
+        delete(stagingDir);
+        Files.createDirectories(stagingDir);
         long expected = cluster.getPositionsList().stream()
                 .mapToLong(
                         position -> PositionCodec.decode(position.toByteArray()).live())
@@ -100,7 +100,7 @@ public final class BackupRun {
         List<SegmentPart> parts = new ArrayList<>();
         Counter counter = new Counter(Math.max(2, expected));
         for (int segment = 0; segment <= cluster.getSegments(); segment++) {
-            parts.add(part(segment, cluster, ages, draft, counter));
+            parts.add(backUpSegment(segment, cluster, ages, stagingDir, counter));
         }
         // The level is read after the rows, because an upgrade may have been finalized meanwhile.
         int level =
@@ -113,11 +113,11 @@ public final class BackupRun {
                 base == null ? null : String.valueOf(base.directory().getFileName()),
                 base == null ? null : RowFile.sha256(base.directory().resolve(Manifest.NAME)),
                 parts,
-                records(cluster, draft, counter),
+                backUpRecords(cluster, stagingDir, counter),
                 level == FeatureLevel.BASE ? null : level);
-        Files.write(draft.resolve(Manifest.NAME), manifest.encode());
-        publish(draft);
-        progress.at(counter.expected, counter.expected, Plurals.count(counter.rows, "row"));
+        Files.write(stagingDir.resolve(Manifest.NAME), manifest.encode());
+        publish(stagingDir);
+        progress.update(counter.expected, counter.expected, Plurals.count(counter.rows, "row"));
         return manifest;
     }
 
@@ -129,10 +129,10 @@ public final class BackupRun {
             this.expected = expected;
         }
 
-        void row(String of) {
+        void row(String note) {
             rows++;
             if (rows % 1_000 == 0) {
-                progress.at(Math.min(rows, expected - 1), expected, of);
+                progress.update(Math.min(rows, expected - 1), expected, note);
             }
         }
     }
@@ -143,40 +143,40 @@ public final class BackupRun {
             return;
         }
         if (!chain.manifest().cluster().equals(clusterId)) {
-            throw new BackupFailure(chain.directory() + " is a backup of cluster "
+            throw new BackupException(chain.directory() + " is a backup of cluster "
                     + chain.manifest().cluster() + ", but the node belongs to cluster " + clusterId + ".");
         }
         if (!Objects.equals(chain.directory().getParent(), target.getParent())) {
-            throw new BackupFailure("The backup " + target + " must have the same parent directory as its base, "
+            throw new BackupException("The backup " + target + " must have the same parent directory as its base, "
                     + chain.directory() + ".");
         }
     }
 
-    private SegmentPart part(
-            int segment, DescribeBackupResponse cluster, Map<Integer, Long> ages, Path draft, Counter counter)
+    private SegmentPart backUpSegment(
+            int segment, DescribeBackupResponse cluster, Map<Integer, Long> ages, Path stagingDir, Counter counter)
             throws IOException {
-        SegmentPart before = base == null ? null : base.manifest().part(segment);
-        if (before != null && isAt(before.decoded(), cluster)) {
+        SegmentPart basePart = base == null ? null : base.manifest().part(segment);
+        if (basePart != null && isUnchanged(basePart.decoded(), cluster)) {
             return new SegmentPart(
                     segment,
-                    before.incarnation(),
-                    before.seq(),
-                    before.logIndex(),
-                    before.clock(),
+                    basePart.incarnation(),
+                    basePart.seq(),
+                    basePart.logIndex(),
+                    basePart.clock(),
                     ages.get(segment),
-                    before.allocations(),
-                    before.position(),
-                    before.rows(),
+                    basePart.allocations(),
+                    basePart.position(),
+                    basePart.rows(),
                     null,
                     0,
                     null);
         }
         String name = "segment-" + segment + ".rows.gz";
-        Path file = draft.resolve(name);
-        Read read;
+        Path file = stagingDir.resolve(name);
+        SegmentResult read;
         try (RowFile.Writer out = new RowFile.Writer(file);
-                Difference difference =
-                        new Difference(base == null || before == null ? null : base.rows(segment), out)) {
+                RowDiffWriter difference =
+                        new RowDiffWriter(base == null || basePart == null ? null : base.rows(segment), out)) {
             read = read(segment, difference, counter);
         }
         long age = AgeLimit.age(cluster, read.age);
@@ -198,17 +198,17 @@ public final class BackupRun {
     }
 
     /** Returns whether the segment is still at the given position. */
-    private static boolean isAt(Position then, DescribeBackupResponse cluster) {
+    private static boolean isUnchanged(Position basePosition, DescribeBackupResponse cluster) {
         return cluster.getPositionsList().stream()
                 .map(position -> PositionCodec.decode(position.toByteArray()))
-                .anyMatch(now -> now.sameBranch(then)
-                        && now.seq() == then.seq()
-                        && now.digest().equals(then.digest()));
+                .anyMatch(now -> now.sameBranch(basePosition)
+                        && now.seq() == basePosition.seq()
+                        && now.digest().equals(basePosition.digest()));
     }
 
-    private record Read(Position position, long age, long rows, long written) {}
+    private record SegmentResult(Position position, long age, long rows, long written) {}
 
-    private Read read(int segment, Difference difference, Counter counter) throws IOException {
+    private SegmentResult read(int segment, RowDiffWriter difference, Counter counter) throws IOException {
         Iterator<SegmentRows> messages = node.readSegment(
                 ReadSegmentRequest.newBuilder().setSegment(segment).build());
         Digest digest = Digest.ZERO;
@@ -218,67 +218,70 @@ public final class BackupRun {
             if (!message.getPosition().isEmpty()) {
                 Position position = PositionCodec.decode(message.getPosition().toByteArray());
                 if (!position.digest().equals(digest)) {
-                    throw new BackupFailure("The rows of segment " + segment
+                    throw new BackupException("The rows of segment " + segment
                             + " do not match its digest, so the node's replica is damaged. Back up another node.");
                 }
-                difference.end();
-                return new Read(position, message.getAgeMs(), rows, difference.written());
+                difference.finish();
+                return new SegmentResult(position, message.getAgeMs(), rows, difference.written());
             }
             for (RowChange row : RowCodec.decode(message.getRows().toByteArray())) {
                 digest = digest.plus(Digest.of(row.key(), Objects.requireNonNull(row.value())));
                 rows++;
-                difference.row(row);
+                difference.add(row);
                 counter.row("segment " + segment);
             }
         }
-        throw new BackupFailure("The stream of segment " + segment + " ended before its position arrived. Try again.");
+        throw new BackupException(
+                "The stream of segment " + segment + " ended before its position arrived. Try again.");
     }
 
     /** Backs up the records. They are always read in full, because no position shows whether they changed. */
-    private RecordsPart records(DescribeBackupResponse cluster, Path draft, Counter counter) throws IOException {
-        RecordsPart before = base == null ? null : base.manifest().records();
-        Path file = draft.resolve(RECORDS);
+    private RecordsPart backUpRecords(DescribeBackupResponse cluster, Path stagingDir, Counter counter)
+            throws IOException {
+        RecordsPart basePart = base == null ? null : base.manifest().records();
+        Path file = stagingDir.resolve(RECORDS_FILE);
         Digest digest = Digest.ZERO;
-        byte[] told = {};
+        byte[] reportedDigest = {};
         long age = -1;
         long rows = 0;
         long written;
         try (RowFile.Writer out = new RowFile.Writer(file);
-                Difference difference = new Difference(base == null || before == null ? null : base.records(), out)) {
+                RowDiffWriter difference =
+                        new RowDiffWriter(base == null || basePart == null ? null : base.records(), out)) {
             Iterator<RecordRows> messages = node.readRecords(ReadRecordsRequest.getDefaultInstance());
             while (messages.hasNext()) {
                 RecordRows message = messages.next();
-                told = message.getDigest().toByteArray();
+                reportedDigest = message.getDigest().toByteArray();
                 age = AgeLimit.age(cluster, message.getAgeMs());
                 for (RowChange row : RowCodec.decode(message.getRows().toByteArray())) {
                     digest = digest.plus(Digest.of(row.key(), Objects.requireNonNull(row.value())));
                     rows++;
-                    difference.row(row);
+                    difference.add(row);
                     counter.row("records");
                 }
             }
-            difference.end();
+            difference.finish();
             written = difference.written();
         }
-        if (!Arrays.equals(told, RecordsPart.bytes(digest))) {
-            throw new BackupFailure("The stream of records ended early. Try again.");
+        if (!Arrays.equals(reportedDigest, RecordsPart.bytes(digest))) {
+            throw new BackupException("The stream of records ended early. Try again.");
         }
-        String sum = HexFormat.of().formatHex(told);
-        if (before != null && written == 0) {
+        String digestHex = HexFormat.of().formatHex(reportedDigest);
+        if (basePart != null && written == 0) {
             Files.delete(file);
-            return new RecordsPart(rows, age, sum, null, 0, null);
+            return new RecordsPart(rows, age, digestHex, null, 0, null);
         }
-        return new RecordsPart(rows, age, sum, RECORDS, written, RowFile.sha256(file));
+        return new RecordsPart(rows, age, digestHex, RECORDS_FILE, written, RowFile.sha256(file));
     }
 
-    private void publish(Path draft) throws IOException {
-        try (Stream<Path> files = Files.list(draft)) {
+    private void publish(Path stagingDir) throws IOException {
+        try (Stream<Path> files = Files.list(stagingDir)) {
             for (Path file : files.toList()) {
                 sync(file);
             }
         }
-        sync(draft);
-        Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+        sync(stagingDir);
+        Files.move(stagingDir, target, StandardCopyOption.ATOMIC_MOVE);
         sync(Objects.requireNonNull(target.getParent()));
     }
 

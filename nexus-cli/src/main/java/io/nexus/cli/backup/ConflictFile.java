@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * thread-safe.
  */
 public final class ConflictFile implements Consumer<RestoreConflict>, AutoCloseable {
-    private static final int FIRST_MAX = 50;
+    private static final int MAX_RETAINED = 50;
 
     private final Path path;
     private final Writer out;
@@ -41,10 +41,10 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
             out.write(CsvLine.of(List.of(conflict.getWhat(), conflict.getSubscriberId(), conflict.getWhy())) + "\n");
             out.flush();
         } catch (IOException e) {
-            throw new BackupFailure("Cannot write to " + path + " (" + e + "). This conflict was not recorded: "
+            throw new BackupException("Cannot write to " + path + " (" + e + "). This conflict was not recorded: "
                     + conflict.getWhat() + " of " + conflict.getSubscriberId() + ", " + conflict.getWhy());
         }
-        if (first.size() < FIRST_MAX) {
+        if (first.size() < MAX_RETAINED) {
             first.add(conflict);
         }
         count++;
@@ -59,7 +59,7 @@ public final class ConflictFile implements Consumer<RestoreConflict>, AutoClosea
         return count;
     }
 
-    /** Returns the first conflicts of this run, at most {@value #FIRST_MAX}. */
+    /** Returns the first conflicts of this run, at most {@value #MAX_RETAINED}. */
     public List<RestoreConflict> first() {
         return List.copyOf(first);
     }

@@ -139,17 +139,17 @@ public record Manifest(
         try {
             Manifest manifest = JSON.readValue(Files.readAllBytes(file), Manifest.class);
             if (manifest.format != FORMAT && manifest.format != FORMAT_WITHOUT_RECORDS) {
-                throw new BackupFailure(file + " has format " + manifest.format
+                throw new BackupException(file + " has format " + manifest.format
                         + ", but this version supports only formats up to " + FORMAT + ".");
             }
             Integer level = manifest.featureLevel;
             if (level != null && level > FeatureLevel.HIGHEST) {
-                throw new BackupFailure(file + " has feature level " + level + ", but this version supports only level "
-                        + FeatureLevel.HIGHEST + ". Use a newer version.");
+                throw new BackupException(file + " has feature level " + level
+                        + ", but this version supports only level " + FeatureLevel.HIGHEST + ". Use a newer version.");
             }
             return manifest;
         } catch (JacksonException e) {
-            throw new BackupFailure(file + " cannot be read: " + e.getOriginalMessage());
+            throw new BackupException(file + " cannot be read: " + e.getOriginalMessage());
         }
     }
 

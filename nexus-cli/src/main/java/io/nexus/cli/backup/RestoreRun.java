@@ -13,8 +13,8 @@ import io.nexus.api.v1.RestoreRecordsResponse;
 import io.nexus.api.v1.RestoreServiceGrpc;
 import io.nexus.api.v1.RestoreServiceGrpc.RestoreServiceBlockingStub;
 import io.nexus.api.v1.RestoreStage;
-import io.nexus.cli.backup.BackedSegment.RowTaker;
-import io.nexus.cli.backup.BackedSegment.Share;
+import io.nexus.cli.backup.BackupSegment.PoolSummary;
+import io.nexus.cli.backup.BackupSegment.RowConsumer;
 import io.nexus.cli.common.Plurals;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.RowChange;
@@ -38,16 +38,17 @@ import org.jspecify.annotations.Nullable;
  * progress of each pool.
  */
 public final class RestoreRun {
-    private static final int AT_ONCE = 200;
+    private static final int BATCH_SIZE = 200;
 
     private final BackupServiceBlockingStub node;
     private final BackupChain backup;
-    private final Terms terms;
+    private final Options options;
     private final BackupRun.Progress progress;
     private final Consumer<RestoreConflict> conflicts;
 
-    private final Map<Integer, PoolEntry> wanted = new TreeMap<>();
-    private final Map<Integer, ReturningPool> pools = new TreeMap<>(); // Keyed by the instance number in the backup.
+    private final Map<Integer, PoolEntry> selectedPools = new TreeMap<>();
+    private final Map<Integer, PoolRestoreSender> pools =
+            new TreeMap<>(); // Keyed by the instance number in the backup.
     private final Set<String> absentGroups = new HashSet<>();
     private long expected = 1;
     private long done;
@@ -56,12 +57,12 @@ public final class RestoreRun {
      * Selects what to restore.
      *
      * @param pool the only pool to restore, or null to restore everything into an empty cluster
-     * @param again whether to merge into existing pools, adding missing rows and reporting conflicts
+     * @param merge whether to merge into existing pools, adding missing rows and reporting conflicts
      * @param lostRecords whether to restore only the records, even if this backup was restored before
      */
-    public record Terms(@Nullable String pool, boolean again, boolean lostRecords) {
-        public Terms(@Nullable String pool, boolean again) {
-            this(pool, again, false);
+    public record Options(@Nullable String pool, boolean merge, boolean lostRecords) {
+        public Options(@Nullable String pool, boolean merge) {
+            this(pool, merge, false);
         }
     }
 
@@ -71,10 +72,10 @@ public final class RestoreRun {
      * @param pools the number of restored pools, excluding deleted pools that have only history
      * @param rows the number of restored address, reservation and history rows
      * @param records the number of restored records
-     * @param earlier the number of conflicts that earlier runs of this restore reported
-     * @param known the number of pools that were already restored from this backup
+     * @param earlierConflicts the number of conflicts that earlier runs of this restore reported
+     * @param alreadyRestored the number of pools that were already restored from this backup
      */
-    public record Result(int pools, long rows, long records, long earlier, long known) {}
+    public record Result(int pools, long rows, long records, long earlierConflicts, long alreadyRestored) {}
 
     /**
      * Prepares a restore.
@@ -84,12 +85,12 @@ public final class RestoreRun {
     public RestoreRun(
             BackupServiceBlockingStub node,
             BackupChain backup,
-            Terms terms,
+            Options options,
             BackupRun.Progress progress,
             Consumer<RestoreConflict> conflicts) {
         this.node = node;
         this.backup = backup;
-        this.terms = terms;
+        this.options = options;
         this.progress = progress;
         this.conflicts = conflicts;
     }
@@ -99,157 +100,166 @@ public final class RestoreRun {
         String cluster = backup.manifest().cluster();
         long origin =
                 Digest.of(cluster.getBytes(StandardCharsets.UTF_8), new byte[0]).hi();
-        Target target = new Target(RestoreServiceGrpc.newBlockingStub(node.getChannel()), origin, backup.number());
-        long records = terms.lostRecords ? restoreRecords(target) : restore(target);
-        progress.at(expected, expected, "done");
+        RestoreTarget target =
+                new RestoreTarget(RestoreServiceGrpc.newBlockingStub(node.getChannel()), origin, backup.id());
+        long records = options.lostRecords ? restoreRecords(target) : restore(target);
+        progress.update(expected, expected, "done");
         return result(records);
     }
 
     /** Restores the selected pools and, in a full restore, everything else. Returns the number of restored records. */
-    private long restore(Target target) throws IOException {
-        BackedCatalogue catalogue = readCatalogue();
+    private long restore(RestoreTarget target) throws IOException {
+        BackupCatalogue catalogue = readCatalogue();
         requireEmpty();
-        List<BackedSegment> segments = new ArrayList<>();
+        List<BackupSegment> segments = new ArrayList<>();
         for (Manifest.SegmentPart part : backup.manifest().segments()) {
             if (part.segment() != META_SEGMENT) {
-                segments.add(BackedSegment.of(backup, part.segment()));
+                segments.add(BackupSegment.of(backup, part.segment()));
             }
         }
-        place(target, segments);
-        enter(segments, BackedSegment::holdings, RestoreStage.RESTORE_SERVING);
+        createPools(target, segments);
+        sendRows(segments, BackupSegment::forEachAddressRow, RestoreStage.RESTORE_SERVING);
         long records = 0;
-        if (terms.pool == null) {
+        if (options.pool == null) {
             restoreCatalogue(target, catalogue, segments);
             records = restoreRecords(target);
         }
-        enter(segments, BackedSegment::history, RestoreStage.RESTORE_COMPLETE);
+        sendRows(segments, BackupSegment::forEachHistoryRow, RestoreStage.RESTORE_COMPLETE);
         return records;
     }
 
     private Result result(long records) {
-        long rows = pools.values().stream().mapToLong(ReturningPool::returned).sum();
-        long earlier =
-                pools.values().stream().mapToLong(ReturningPool::leftOutBefore).sum();
-        long known = pools.values().stream().filter(ReturningPool::isComplete).count();
-        int there = (int) wanted.keySet().stream().filter(pools::containsKey).count();
-        return new Result(there, rows, records, earlier, known);
+        long rows = pools.values().stream()
+                .mapToLong(PoolRestoreSender::restoredRows)
+                .sum();
+        long earlierConflicts = pools.values().stream()
+                .mapToLong(PoolRestoreSender::earlierConflicts)
+                .sum();
+        long alreadyRestored =
+                pools.values().stream().filter(PoolRestoreSender::isComplete).count();
+        int poolCount =
+                (int) selectedPools.keySet().stream().filter(pools::containsKey).count();
+        return new Result(poolCount, rows, records, earlierConflicts, alreadyRestored);
     }
 
     private void requireEmpty() {
-        int there =
+        int poolCount =
                 node.describeBackup(DescribeBackupRequest.getDefaultInstance()).getPools();
-        if (terms.pool == null && there > 0 && !terms.again) {
-            throw new BackupFailure("The cluster already has " + Plurals.count(there, "pool")
+        if (options.pool == null && poolCount > 0 && !options.merge) {
+            throw new BackupException("The cluster already has " + Plurals.count(poolCount, "pool")
                     + ", and a full restore needs an empty cluster. Select one pool with --pool, or resume an"
                     + " interrupted restore with --again.");
         }
     }
 
-    private BackedCatalogue readCatalogue() throws IOException {
-        BackedCatalogue catalogue;
+    private BackupCatalogue readCatalogue() throws IOException {
+        BackupCatalogue catalogue;
         try (BackupChain.Rows rows = backup.rows(META_SEGMENT)) {
-            catalogue = BackedCatalogue.of(rows);
+            catalogue = BackupCatalogue.of(rows);
         }
         for (PoolEntry pool : catalogue.pools().values()) {
-            if (isWanted(pool)) {
-                wanted.put(pool.instance(), pool);
+            if (isSelected(pool)) {
+                selectedPools.put(pool.instance(), pool);
             }
         }
-        if (terms.pool != null && wanted.isEmpty()) {
-            throw new BackupFailure("The backup has no pool " + terms.pool + ".");
+        if (options.pool != null && selectedPools.isEmpty()) {
+            throw new BackupException("The backup has no pool " + options.pool + ".");
         }
         return catalogue;
     }
 
-    private boolean isWanted(PoolEntry pool) {
-        return terms.pool == null || terms.pool.equals(pool.spec().id());
+    private boolean isSelected(PoolEntry pool) {
+        return options.pool == null || options.pool.equals(pool.spec().id());
     }
 
     /**
      * Creates the pools in instance order, so that they get the same numbers. A deleted pool is included only if it has
      * history.
      */
-    private void place(Target target, List<BackedSegment> segments) {
-        Map<Integer, Share> shares = new TreeMap<>();
-        segments.forEach(segment -> shares.putAll(segment.shares()));
-        wanted.forEach((instance, pool) -> shares.computeIfAbsent(instance, none -> Share.empty(pool)));
-        shares.values()
-                .removeIf(share -> !isWanted(share.entry())
-                        || (share.history() == 0
-                                && !wanted.containsKey(share.entry().instance())));
+    private void createPools(RestoreTarget target, List<BackupSegment> segments) {
+        Map<Integer, PoolSummary> summaries = new TreeMap<>();
+        segments.forEach(segment -> summaries.putAll(segment.summaries()));
+        selectedPools.forEach(
+                (instance, pool) -> summaries.computeIfAbsent(instance, unused -> PoolSummary.empty(pool)));
+        summaries
+                .values()
+                .removeIf(summary -> !isSelected(summary.entry())
+                        || (summary.historyRowCount() == 0
+                                && !selectedPools.containsKey(summary.entry().instance())));
         expected = 1
-                + shares.values().stream()
-                        .mapToLong(share -> share.holdings() + share.history())
+                + summaries.values().stream()
+                        .mapToLong(summary -> summary.addressRowCount() + summary.historyRowCount())
                         .sum();
-        shares.forEach((instance, share) -> {
-            PoolEntry pool = wanted.getOrDefault(instance, share.entry());
-            boolean ended = !wanted.containsKey(instance);
-            progress.at(done, expected, pool.spec().id());
+        summaries.forEach((instance, summary) -> {
+            PoolEntry pool = selectedPools.getOrDefault(instance, summary.entry());
+            boolean deleted = !selectedPools.containsKey(instance);
+            progress.update(done, expected, pool.spec().id());
             try {
-                pools.put(instance, new ReturningPool(target, pool, share, ended, !terms.again, conflicts));
+                pools.put(instance, new PoolRestoreSender(target, pool, summary, deleted, !options.merge, conflicts));
             } catch (StatusRuntimeException e) {
-                leaveOut("pool " + pool.spec().id(), e);
+                reportConflict("pool " + pool.spec().id(), e);
             }
         });
     }
 
     /** When merging, reports a rejection as a conflict so that the restore continues. Rethrows any other failure. */
-    private void leaveOut(String what, StatusRuntimeException refused) {
-        if (!terms.again || !Target.isRefusal(refused)) {
-            throw refused;
+    private void reportConflict(String item, StatusRuntimeException failure) {
+        if (!options.merge || !RestoreTarget.isRejection(failure)) {
+            throw failure;
         }
         conflicts.accept(RestoreConflict.newBuilder()
-                .setWhat(what)
+                .setWhat(item)
                 .setWhy(Objects.requireNonNullElse(
-                        refused.getStatus().getDescription(),
-                        refused.getStatus().getCode().name()))
+                        failure.getStatus().getDescription(),
+                        failure.getStatus().getCode().name()))
                 .build());
     }
 
     @FunctionalInterface
-    private interface Part {
-        void of(BackedSegment segment, RowTaker taker) throws IOException;
+    private interface RowSource {
+        void forEach(BackupSegment segment, RowConsumer consumer) throws IOException;
     }
 
-    private void enter(List<BackedSegment> segments, Part part, RestoreStage then) throws IOException {
-        for (BackedSegment segment : segments) {
-            part.of(segment, (instance, row) -> {
-                ReturningPool pool = pools.get(instance);
+    private void sendRows(List<BackupSegment> segments, RowSource source, RestoreStage nextStage) throws IOException {
+        for (BackupSegment segment : segments) {
+            source.forEach(segment, (instance, row) -> {
+                PoolRestoreSender pool = pools.get(instance);
                 if (pool != null) {
                     pool.add(row);
                     done++;
-                    progress.at(Math.min(done, expected - 1), expected, pool.id());
+                    progress.update(Math.min(done, expected - 1), expected, pool.id());
                 }
             });
-            for (int instance : segment.shares().keySet()) {
-                ReturningPool pool = pools.get(instance);
+            for (int instance : segment.summaries().keySet()) {
+                PoolRestoreSender pool = pools.get(instance);
                 if (pool != null) {
-                    pool.reach(then);
+                    pool.advanceTo(nextStage);
                 }
             }
         }
-        pools.values().forEach(pool -> pool.reach(then)); // Includes pools that are only in the catalogue.
+        pools.values().forEach(pool -> pool.advanceTo(nextStage)); // Includes pools that are only in the catalogue.
     }
 
-    private void restoreCatalogue(Target target, BackedCatalogue catalogue, List<BackedSegment> segments)
+    private void restoreCatalogue(RestoreTarget target, BackupCatalogue catalogue, List<BackupSegment> segments)
             throws IOException {
-        for (List<ByteString> groups : parts(catalogue.groupEntries())) {
+        for (List<ByteString> groups : batches(catalogue.groupEntries())) {
             restore(target, RestoreCatalogueRequest.newBuilder().addAllGroups(groups));
         }
-        for (List<ByteString> isps : parts(catalogue.ispEntries())) {
+        for (List<ByteString> isps : batches(catalogue.ispEntries())) {
             restore(target, RestoreCatalogueRequest.newBuilder().addAllIsps(isps));
         }
-        Map<Integer, List<ByteString>> claims = new TreeMap<>();
-        for (BackedSegment segment : segments) {
-            segment.claims((group, row) -> {
-                List<ByteString> some = claims.computeIfAbsent(group, none -> new ArrayList<>());
-                some.add(ByteString.copyFrom(Objects.requireNonNull(row.value())));
-                if (some.size() == AT_ONCE) {
-                    claim(target, catalogue.groups().get(group), some);
+        Map<Integer, List<ByteString>> bindings = new TreeMap<>();
+        for (BackupSegment segment : segments) {
+            segment.forEachBinding((group, row) -> {
+                List<ByteString> batch = bindings.computeIfAbsent(group, unused -> new ArrayList<>());
+                batch.add(ByteString.copyFrom(Objects.requireNonNull(row.value())));
+                if (batch.size() == BATCH_SIZE) {
+                    sendBindings(target, catalogue.groups().get(group), batch);
                 }
             });
         }
-        claims.forEach((group, some) -> claim(target, catalogue.groups().get(group), some));
+        bindings.forEach(
+                (group, batch) -> sendBindings(target, catalogue.groups().get(group), batch));
     }
 
     /**
@@ -257,44 +267,44 @@ public final class RestoreRun {
      *
      * @param group null if the pool group was deleted, in which case its bindings are dropped
      */
-    private void claim(Target target, @Nullable GroupEntry group, List<ByteString> claims) {
-        if (group != null && !claims.isEmpty() && !absentGroups.contains(group.id())) {
+    private void sendBindings(RestoreTarget target, @Nullable GroupEntry group, List<ByteString> bindings) {
+        if (group != null && !bindings.isEmpty() && !absentGroups.contains(group.id())) {
             try {
                 restore(
                         target,
                         RestoreCatalogueRequest.newBuilder()
                                 .setClaimsOf(group.id())
-                                .addAllClaims(claims));
+                                .addAllClaims(bindings));
             } catch (StatusRuntimeException e) {
-                leaveOut("seats in group " + group.id(), e);
+                reportConflict("seats in group " + group.id(), e);
                 absentGroups.add(group.id());
             }
         }
-        claims.clear();
+        bindings.clear();
     }
 
-    private void restore(Target target, RestoreCatalogueRequest.Builder request) {
+    private void restore(RestoreTarget target, RestoreCatalogueRequest.Builder request) {
         target.callOnce(request::build, RestoreServiceBlockingStub::restoreCatalogue)
                 .getConflictsList()
                 .forEach(conflicts);
     }
 
-    private static <T> List<List<T>> parts(List<T> all) {
-        List<List<T>> parts = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += AT_ONCE) {
-            parts.add(all.subList(from, Math.min(all.size(), from + AT_ONCE)));
+    private static <T> List<List<T>> batches(List<T> all) {
+        List<List<T>> batches = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += BATCH_SIZE) {
+            batches.add(all.subList(from, Math.min(all.size(), from + BATCH_SIZE)));
         }
-        return parts;
+        return batches;
     }
 
-    private long restoreRecords(Target target) throws IOException {
+    private long restoreRecords(RestoreTarget target) throws IOException {
         long restored = 0;
-        List<ByteString> some = new ArrayList<>();
+        List<ByteString> batch = new ArrayList<>();
         try (BackupChain.Rows rows = backup.records()) {
             for (RowChange row = rows.next(); row != null; row = rows.next()) {
-                some.add(ByteString.copyFrom(Objects.requireNonNull(row.value())));
-                if (some.size() == AT_ONCE) {
-                    RestoreRecordsResponse response = write(target, some, false);
+                batch.add(ByteString.copyFrom(Objects.requireNonNull(row.value())));
+                if (batch.size() == BATCH_SIZE) {
+                    RestoreRecordsResponse response = sendRecords(target, batch, false);
                     if (response.getKnown()) {
                         return 0;
                     }
@@ -302,19 +312,19 @@ public final class RestoreRun {
                 }
             }
         }
-        return restored + write(target, some, true).getRestored();
+        return restored + sendRecords(target, batch, true).getRestored();
     }
 
-    private RestoreRecordsResponse write(Target target, List<ByteString> records, boolean complete) {
+    private RestoreRecordsResponse sendRecords(RestoreTarget target, List<ByteString> records, boolean complete) {
         RestoreRecordsRequest request = RestoreRecordsRequest.newBuilder()
                 .setBackup(target.backup())
                 .addAllRecords(records)
                 .setComplete(complete)
-                .setAgain(terms.lostRecords)
+                .setAgain(options.lostRecords)
                 .build();
         RestoreRecordsResponse response = target.call(node -> node.restoreRecords(request));
         response.getConflictsList().forEach(conflicts);
-        progress.at(Math.min(done, expected - 1), expected, "records");
+        progress.update(Math.min(done, expected - 1), expected, "records");
         records.clear();
         return response;
     }

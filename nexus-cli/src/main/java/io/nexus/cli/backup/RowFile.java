@@ -117,12 +117,12 @@ final class RowFile {
                     return null;
                 }
                 if (length < 0 || length > CHUNK_BYTES_MAX) {
-                    throw new BackupFailure(path + " is damaged: it has a chunk length of " + length + " bytes.");
+                    throw new BackupException(path + " is damaged: it has a chunk length of " + length + " bytes.");
                 }
                 try {
                     rows.addAll(RowCodec.decode(in.readNBytes(length)));
                 } catch (CorruptBytes e) {
-                    throw new BackupFailure(path + " is damaged: " + e.getMessage());
+                    throw new BackupException(path + " is damaged: " + e.getMessage());
                 }
             }
             return rows.poll();

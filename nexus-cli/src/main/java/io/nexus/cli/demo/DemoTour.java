@@ -34,8 +34,8 @@ public final class DemoTour {
     static final String POOL_V6 = "demo-v6";
     private static final int IN_FLIGHT = 64;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int LOOKUP_SAMPLE = 2_000;
-    private static final int NEW_AFTER_KILL = 500;
+    private static final int LOOKUP_SAMPLE_SIZE = 2_000;
+    private static final int ALLOCATIONS_AFTER_KILL = 500;
 
     private final LocalCluster cluster;
     private final Ledger ledger = new Ledger();
@@ -67,13 +67,13 @@ public final class DemoTour {
         cluster.start();
         int ready = 0;
         for (NodeProcess node : cluster.nodes()) {
-            bar.at(ready, "");
+            bar.update(ready, "");
             cluster.awaitReady(node, Duration.ofSeconds(90));
             ready++;
         }
         bar.result(String.format(Locale.ROOT, "ready after %.1f s", (System.nanoTime() - begin) / 1e9));
         for (NodeProcess node : cluster.nodes()) {
-            say(
+            printLine(
                     "%s  process %d, gRPC %s, HTTP %s",
                     node.name(), node.pid().orElse(0L), node.grpcAddress(), node.httpAddress());
         }
@@ -99,7 +99,7 @@ public final class DemoTour {
                             .build())
                     .join();
             for (Pool pool : List.of(v4, v6)) {
-                say(
+                printLine(
                         "%s  %s, %,d allocatable as /%d, segment %d, leader %s",
                         pool.getSpec().getId(),
                         pool.getSpec().getCidr(),
@@ -137,14 +137,14 @@ public final class DemoTour {
                 IN_FLIGHT));
         try (NexusClient client = new NexusClient(ClientSettings.of(cluster.servers(), TIMEOUT))) {
             ProgressBar bar = new ProgressBar(out, colors.on(), "allocating", requests.size());
-            Flow.Result result = Flow.run(
+            ConcurrentCalls.Result result = ConcurrentCalls.run(
                     requests,
                     IN_FLIGHT,
                     (request, i) -> allocateOne(client, request),
-                    done -> bar.at(done, String.format(Locale.ROOT, "%,.0f/s", done / bar.seconds())));
+                    done -> bar.update(done, String.format(Locale.ROOT, "%,.0f/s", done / bar.seconds())));
             bar.result(String.format(Locale.ROOT, "%,.0f/s, %s", result.perSecond(), result.latency()));
             CallCounters.Totals calls = client.stats().calls();
-            say("%,d went directly to the leader, %,d through another node", calls.direct(), calls.fallback());
+            printLine("%,d went directly to the leader, %,d through another node", calls.direct(), calls.fallback());
             if (result.failed() > 0) {
                 ledger.violation(Plurals.count(result.failed(), "allocation") + " failed on a healthy cluster");
             }
@@ -152,9 +152,9 @@ public final class DemoTour {
     }
 
     private CompletableFuture<AllocateResponse> allocateOne(NexusClient client, AllocateRequest request) {
-        return client.allocate(request).whenComplete((answer, failure) -> {
-            if (answer != null) {
-                ledger.acknowledged(answer.getAllocation());
+        return client.allocate(request).whenComplete((response, failure) -> {
+            if (response != null) {
+                ledger.acknowledged(response.getAllocation());
             }
         });
     }
@@ -163,12 +163,14 @@ public final class DemoTour {
         heading("Look up subscribers on every node, by id and by address");
         List<Ledger.Entry> sample = new ArrayList<>(ledger.entries());
         Collections.shuffle(sample, new Random(1));
-        List<Ledger.Entry> some = sample.subList(0, Math.min(LOOKUP_SAMPLE, sample.size()));
+        List<Ledger.Entry> subset = sample.subList(0, Math.min(LOOKUP_SAMPLE_SIZE, sample.size()));
         for (NodeProcess node : cluster.nodes()) {
             try (NexusClient client = client(List.of(node.grpcAddress()))) {
-                Flow.Result byId = Flow.run(some, IN_FLIGHT, (entry, i) -> bySubscriber(node, client, entry), n -> {});
-                Flow.Result byIp = Flow.run(some, IN_FLIGHT, (entry, i) -> byAddress(node, client, entry), n -> {});
-                say(
+                ConcurrentCalls.Result byId = ConcurrentCalls.run(
+                        subset, IN_FLIGHT, (entry, i) -> bySubscriber(node, client, entry), n -> {});
+                ConcurrentCalls.Result byIp =
+                        ConcurrentCalls.run(subset, IN_FLIGHT, (entry, i) -> byAddress(node, client, entry), n -> {});
+                printLine(
                         "%s  by id %,.0f/s (%s), by address %,.0f/s (%s)",
                         node.name(), byId.perSecond(), byId.latency(), byIp.perSecond(), byIp.latency());
                 if (byId.failed() + byIp.failed() > 0) {
@@ -185,7 +187,7 @@ public final class DemoTour {
                 .setPoolId(entry.pool())
                 .build();
         return client.lookupBySubscriber(request)
-                .thenAccept(answer -> ledger.check(node.name(), entry, answer.getAllocationsList()));
+                .thenAccept(response -> ledger.check(node.name(), entry, response.getAllocationsList()));
     }
 
     private CompletableFuture<?> byAddress(NodeProcess node, NexusClient client, Ledger.Entry entry) {
@@ -193,54 +195,55 @@ public final class DemoTour {
                 .setIp(entry.address().substring(0, entry.address().indexOf('/')))
                 .build();
         return client.lookupByIp(request)
-                .thenAccept(answer -> ledger.check(node.name(), entry, answer.getAllocationsList()));
+                .thenAccept(response -> ledger.check(node.name(), entry, response.getAllocationsList()));
     }
 
     private void failover(Pool pool) throws InterruptedException {
-        String ownerName;
+        String leaderName;
         try (NexusClient client = client(cluster.servers())) {
-            ownerName = nodeName(client.getPool(pool.getSpec().getId()).join().getOwner());
+            leaderName = nodeName(client.getPool(pool.getSpec().getId()).join().getOwner());
         }
-        heading("Kill " + ownerName + ", the leader of " + POOL_V4 + ", with SIGKILL");
-        NodeProcess owner = cluster.node(ownerName);
+        heading("Kill " + leaderName + ", the leader of " + POOL_V4 + ", with SIGKILL");
+        NodeProcess leader = cluster.node(leaderName);
         List<NodeProcess> survivors =
-                cluster.nodes().stream().filter(node -> node != owner).toList();
-        List<LookupWatch> watches = survivors.stream()
-                .map(node -> new LookupWatch(node.grpcAddress(), ledger.entries()))
+                cluster.nodes().stream().filter(node -> node != leader).toList();
+        List<LookupProbe> probes = survivors.stream()
+                .map(node -> new LookupProbe(node.grpcAddress(), ledger.entries()))
                 .toList();
-        watches.forEach(LookupWatch::start);
-        owner.kill();
+        probes.forEach(LookupProbe::start);
+        leader.kill();
         long killed = System.nanoTime();
         allocateAfterKill(survivors, killed);
-        for (int i = 0; i < watches.size(); i++) {
-            LookupWatch watch = watches.get(i);
-            watch.close();
-            say(
+        for (int i = 0; i < probes.size(); i++) {
+            LookupProbe probe = probes.get(i);
+            probe.close();
+            printLine(
                     "lookups on %s during the failover: %,d answered, %d failed, longest gap %d ms",
-                    survivors.get(i).name(), watch.answered(), watch.failed(), watch.longestGapMillis());
-            if (watch.failed() > 0 || watch.answered() == 0) {
-                ledger.violation(Plurals.count(watch.failed(), "lookup") + " failed on "
-                        + survivors.get(i).name() + " while " + ownerName + " was down");
+                    survivors.get(i).name(), probe.answered(), probe.failed(), probe.longestGapMillis());
+            if (probe.failed() > 0 || probe.answered() == 0) {
+                ledger.violation(Plurals.count(probe.failed(), "lookup") + " failed on "
+                        + survivors.get(i).name() + " while " + leaderName + " was down");
             }
         }
-        restart(owner);
+        restart(leader);
     }
 
     private void allocateAfterKill(List<NodeProcess> survivors, long killedNanos) throws InterruptedException {
         try (NexusClient client =
                 new NexusClient(survivors.stream().map(NodeProcess::grpcAddress).toList(), Duration.ofSeconds(20))) {
             AllocateResponse first = allocateOne(client, afterKill(0)).join();
-            say(
+            printLine(
                     "allocation resumed %.2f s after the kill: %s got %s",
                     (System.nanoTime() - killedNanos) / 1e9,
                     first.getAllocation().getSubscriberId(),
                     first.getIp());
             List<AllocateRequest> more = new ArrayList<>();
-            for (int i = 1; i < NEW_AFTER_KILL; i++) {
+            for (int i = 1; i < ALLOCATIONS_AFTER_KILL; i++) {
                 more.add(afterKill(i));
             }
-            Flow.Result result = Flow.run(more, IN_FLIGHT, (request, i) -> allocateOne(client, request), n -> {});
-            say(
+            ConcurrentCalls.Result result =
+                    ConcurrentCalls.run(more, IN_FLIGHT, (request, i) -> allocateOne(client, request), n -> {});
+            printLine(
                     "%,d more allocated on two nodes, %,.0f/s, %s",
                     result.succeeded(), result.perSecond(), result.latency());
             if (result.failed() > 0) {
@@ -256,20 +259,20 @@ public final class DemoTour {
                 .build();
     }
 
-    private void restart(NodeProcess owner) {
-        heading("Restart " + owner.name());
+    private void restart(NodeProcess leader) {
+        heading("Restart " + leader.name());
         long begin = System.nanoTime();
-        owner.start();
-        cluster.awaitReady(owner, Duration.ofSeconds(60));
+        leader.start();
+        cluster.awaitReady(leader, Duration.ofSeconds(60));
         double ready = (System.nanoTime() - begin) / 1e9;
-        boolean level = cluster.awaitLevel(Duration.ofSeconds(60));
-        say(
+        boolean caughtUp = cluster.awaitConvergence(Duration.ofSeconds(60));
+        printLine(
                 "ready after %.1f s, %s after %.1f s",
                 ready,
-                level ? "caught up in every segment (same position and digest)" : "NOT caught up",
+                caughtUp ? "caught up in every segment (same position and digest)" : "NOT caught up",
                 (System.nanoTime() - begin) / 1e9);
-        if (!level) {
-            ledger.violation(owner.name() + " did not catch up within a minute");
+        if (!caughtUp) {
+            ledger.violation(leader.name() + " did not catch up within a minute");
         }
     }
 
@@ -279,8 +282,8 @@ public final class DemoTour {
         for (NodeProcess node : cluster.nodes()) {
             try (NexusClient client = client(List.of(node.grpcAddress()))) {
                 ProgressBar bar = new ProgressBar(out, colors.on(), node.name(), all.size());
-                Flow.Result result = Flow.run(
-                        all, IN_FLIGHT, (entry, i) -> bySubscriber(node, client, entry), done -> bar.at(done, ""));
+                ConcurrentCalls.Result result = ConcurrentCalls.run(
+                        all, IN_FLIGHT, (entry, i) -> bySubscriber(node, client, entry), done -> bar.update(done, ""));
                 bar.result(String.format(Locale.ROOT, "%,d found", result.succeeded()));
                 if (result.failed() > 0) {
                     ledger.violation(Plurals.count(result.failed(), "lookup") + " failed on " + node.name());
@@ -289,9 +292,9 @@ public final class DemoTour {
         }
         List<String> violations = ledger.violations();
         if (violations.isEmpty()) {
-            say("%s", colors.green("no address was allocated twice, and no allocation was lost"));
+            printLine("%s", colors.green("no address was allocated twice, and no allocation was lost"));
         } else {
-            violations.stream().limit(20).forEach(violation -> say("%s", colors.red("VIOLATION: " + violation)));
+            violations.stream().limit(20).forEach(violation -> printLine("%s", colors.red("VIOLATION: " + violation)));
         }
     }
 
@@ -316,7 +319,7 @@ public final class DemoTour {
         out.flush();
     }
 
-    private void say(String format, Object... args) {
+    private void printLine(String format, Object... args) {
         out.println("  " + String.format(Locale.ROOT, format, args));
         out.flush();
     }

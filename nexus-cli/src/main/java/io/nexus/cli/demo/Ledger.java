@@ -32,14 +32,15 @@ public final class Ledger {
     }
 
     /** Records a violation if a node's response lacks the acknowledged allocation. */
-    public void check(String node, Entry entry, java.util.List<Allocation> answer) {
-        boolean there = answer.stream()
+    public void check(String node, Entry entry, java.util.List<Allocation> response) {
+        boolean found = response.stream()
                 .anyMatch(a -> a.getPoolId().equals(entry.pool())
                         && a.getSubscriberId().equals(entry.subscriber())
                         && (a.getIp() + "/" + a.getPrefixLength()).equals(entry.address()));
-        if (!there) {
-            violations.add(node + " does not know that " + entry.subscriber() + " holds " + entry.address()
-                    + "; it returned: " + answer.stream().map(Allocation::getIp).toList());
+        if (!found) {
+            violations.add(
+                    node + " does not know that " + entry.subscriber() + " holds " + entry.address() + "; it returned: "
+                            + response.stream().map(Allocation::getIp).toList());
         }
     }
 

@@ -38,8 +38,8 @@ public final class CdsTrainingRun {
             List<EmbeddedNode> nodes = EmbeddedNode.cluster(dir, 2);
             try {
                 for (EmbeddedNode node : nodes) {
-                    call(node.grpc());
-                    read("http://" + node.http());
+                    exerciseGrpc(node.grpc());
+                    exerciseHttp("http://" + node.http());
                 }
             } finally {
                 nodes.parallelStream()
@@ -50,7 +50,7 @@ public final class CdsTrainingRun {
         }
     }
 
-    private static void call(String server) {
+    private static void exerciseGrpc(String server) {
         try (NexusClient client = new NexusClient(List.of(server), TIMEOUT);
                 NexusStream stream = client.stream()) {
             PoolSpec pool =
@@ -90,10 +90,10 @@ public final class CdsTrainingRun {
         }
     }
 
-    private static void read(String http) throws IOException {
+    private static void exerciseHttp(String http) throws IOException {
         for (String path : List.of("/health", "/ready", "/metrics", "/cluster/status", "/lookup?subscriber_id=s2")) {
-            try (var answer = URI.create(http + path).toURL().openStream()) {
-                answer.readAllBytes();
+            try (var response = URI.create(http + path).toURL().openStream()) {
+                response.readAllBytes();
             }
         }
     }

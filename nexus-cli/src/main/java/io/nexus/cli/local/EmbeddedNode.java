@@ -18,12 +18,12 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Runs a node inside this JVM on free loopback ports, alone or as part of a cluster. Not thread-safe. */
 public final class EmbeddedNode implements AutoCloseable {
-    private static final long READY_NANOS = Duration.ofSeconds(60).toNanos();
-    private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long READY_TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
+    private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
 
     private final Addresses addresses;
     private final NexusNode node;
-    private final AtomicReference<String> fatal = new AtomicReference<>("");
+    private final AtomicReference<String> fatalError = new AtomicReference<>("");
 
     /** The node's addresses, each as {@code host:port}. */
     private record Addresses(String grpc, String http, String peer, String raft) {}
@@ -51,7 +51,7 @@ public final class EmbeddedNode implements AutoCloseable {
                 config(name, data, peers),
                 Version.number(),
                 "127.0.0.1",
-                (what, cause) -> fatal.set(what + " " + cause));
+                (message, cause) -> fatalError.set(message + " " + cause));
     }
 
     /**
@@ -136,7 +136,11 @@ public final class EmbeddedNode implements AutoCloseable {
         try {
             List<Addresses> addresses = new ArrayList<>();
             for (int i = 0; i < nodes; i++) {
-                addresses.add(new Addresses(free(sockets), free(sockets), free(sockets), free(sockets)));
+                addresses.add(new Addresses(
+                        reserveAddress(sockets),
+                        reserveAddress(sockets),
+                        reserveAddress(sockets),
+                        reserveAddress(sockets)));
             }
             return addresses;
         } finally {
@@ -146,23 +150,23 @@ public final class EmbeddedNode implements AutoCloseable {
         }
     }
 
-    private static String free(List<ServerSocket> sockets) throws IOException {
+    private static String reserveAddress(List<ServerSocket> sockets) throws IOException {
         ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         sockets.add(socket);
         return "127.0.0.1:" + socket.getLocalPort();
     }
 
     private void awaitReady() throws IOException {
-        long deadline = System.nanoTime() + READY_NANOS;
+        long deadline = System.nanoTime() + READY_TIMEOUT_NANOS;
         while (!node.ready()) {
-            String why = String.valueOf(fatal.get());
-            if (!why.isEmpty()) {
-                throw new IOException(why);
+            String error = String.valueOf(fatalError.get());
+            if (!error.isEmpty()) {
+                throw new IOException(error);
             }
             if (System.nanoTime() - deadline > 0) {
                 throw new IOException("The node did not become ready within a minute.");
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /** Manages a cluster of node processes on this machine. Not thread-safe. */
 public final class LocalCluster {
-    private static final long POLL_NANOS = 100_000_000;
+    private static final long POLL_INTERVAL_NANOS = 100_000_000;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
@@ -27,16 +27,17 @@ public final class LocalCluster {
      * Configures the nodes without starting them.
      *
      * @param basePort node i, counted from 0, uses four ports starting at {@code basePort + 10 * i}
-     * @param extra additional environment variables for every node
+     * @param extraEnvironment additional environment variables for every node
      */
-    public LocalCluster(int size, Path dir, int basePort, Path launcher, Map<String, String> extra) {
+    public LocalCluster(int size, Path dir, int basePort, Path launcher, Map<String, String> extraEnvironment) {
         List<Integer> peerPorts = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             peerPorts.add(basePort + 10 * i + 2);
         }
         for (int i = 0; i < size; i++) {
             String name = "n" + (i + 1);
-            nodes.add(new NodeProcess(name, dir.resolve(name), basePort + 10 * i, peerPorts, launcher, extra));
+            nodes.add(
+                    new NodeProcess(name, dir.resolve(name), basePort + 10 * i, peerPorts, launcher, extraEnvironment));
         }
     }
 
@@ -82,8 +83,8 @@ public final class LocalCluster {
     }
 
     /** Waits until every running node is ready. If one exits or times out, the exception names its log file. */
-    public void awaitReady(Duration limit, Consumer<String> progress) {
-        long deadline = System.nanoTime() + limit.toNanos();
+    public void awaitReady(Duration timeout, Consumer<String> progress) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         for (NodeProcess node : nodes) {
             if (node.running()) {
                 awaitReady(node, deadline, progress);
@@ -92,8 +93,8 @@ public final class LocalCluster {
     }
 
     /** Waits until one node is ready. */
-    public void awaitReady(NodeProcess node, Duration limit) {
-        awaitReady(node, System.nanoTime() + limit.toNanos(), text -> {});
+    public void awaitReady(NodeProcess node, Duration timeout) {
+        awaitReady(node, System.nanoTime() + timeout.toNanos(), text -> {});
     }
 
     private static void awaitReady(NodeProcess node, long deadline, Consumer<String> progress) {
@@ -112,7 +113,7 @@ public final class LocalCluster {
                 last = "it does not respond yet";
             }
             progress.accept(node.name() + ": " + last);
-            LockSupport.parkNanos(POLL_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
         throw new CommandException(
                 ExitCode.UNAVAILABLE, "Node " + node.name() + " is not ready (" + last + "). See " + node.log());
@@ -125,7 +126,7 @@ public final class LocalCluster {
     }
 
     /** Returns whether every running node has the same position and digest in every segment. */
-    public boolean level() {
+    public boolean isConverged() {
         List<List<String>> views = new ArrayList<>();
         for (NodeProcess node : nodes) {
             if (node.running()) {
@@ -147,13 +148,13 @@ public final class LocalCluster {
     }
 
     /** Waits until the replicas have converged, and returns false on timeout. */
-    public boolean awaitLevel(Duration limit) {
-        long deadline = System.nanoTime() + limit.toNanos();
+    public boolean awaitConvergence(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() < deadline) {
-            if (level()) {
+            if (isConverged()) {
                 return true;
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
         return false;
     }
@@ -161,10 +162,10 @@ public final class LocalCluster {
     /** Stops all nodes gracefully, and returns false if one had to be killed. */
     public boolean stop() {
         nodes.forEach(NodeProcess::terminate);
-        boolean orderly = true;
+        boolean graceful = true;
         for (NodeProcess node : nodes) {
-            orderly &= node.stop();
+            graceful &= node.stop();
         }
-        return orderly;
+        return graceful;
     }
 }

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * so that a later command can find the process. Not thread-safe.
  */
 public final class NodeProcess {
-    private static final long STOP_SECONDS = 40;
+    private static final long STOP_TIMEOUT_SECONDS = 40;
     private static final String LOOPBACK = "127.0.0.1:";
     /** Local nodes share the machine's cores. With fewer cores than this, they run without the C2 compiler. */
-    private static final int CORES_FOR_ALL = 6;
+    private static final int MIN_CORES_FOR_C2 = 6;
 
-    private static final String COMPILER = "NEXUS_COMPILER";
+    private static final String COMPILER_VARIABLE = "NEXUS_COMPILER";
 
     private final String name;
     private final Path dir;
@@ -42,12 +42,17 @@ public final class NodeProcess {
      * @param peerPorts the peer ports of all nodes in the cluster, including this one
      */
     public NodeProcess(
-            String name, Path dir, int basePort, List<Integer> peerPorts, Path launcher, Map<String, String> extra) {
+            String name,
+            Path dir,
+            int basePort,
+            List<Integer> peerPorts,
+            Path launcher,
+            Map<String, String> extraEnvironment) {
         this(
                 name,
                 dir,
                 List.of(launcher.toString()),
-                onLoopback(name, dir, basePort, peerPorts, extra),
+                onLoopback(name, dir, basePort, peerPorts, extraEnvironment),
                 LOOPBACK + basePort,
                 LOOPBACK + (basePort + 1));
     }
@@ -75,8 +80,8 @@ public final class NodeProcess {
     }
 
     private static Map<String, String> onLoopback(
-            String name, Path dir, int basePort, List<Integer> peerPorts, Map<String, String> extra) {
-        Map<String, String> environment = new TreeMap<>(extra);
+            String name, Path dir, int basePort, List<Integer> peerPorts, Map<String, String> extraEnvironment) {
+        Map<String, String> environment = new TreeMap<>(extraEnvironment);
         environment.put("NEXUS_PEER_ID", name);
         environment.put("NEXUS_DATA_DIR", dir.resolve("data").toString());
         environment.put("NEXUS_GRPC_ADDR", LOOPBACK + basePort);
@@ -120,9 +125,9 @@ public final class NodeProcess {
             List<String> serve = new ArrayList<>(command);
             serve.add("serve");
             ProcessBuilder builder = new ProcessBuilder(serve);
-            builder.environment().keySet().removeIf(key -> key.startsWith("NEXUS_") && !key.equals(COMPILER));
-            if (Runtime.getRuntime().availableProcessors() < CORES_FOR_ALL) {
-                builder.environment().putIfAbsent(COMPILER, "quick");
+            builder.environment().keySet().removeIf(key -> key.startsWith("NEXUS_") && !key.equals(COMPILER_VARIABLE));
+            if (Runtime.getRuntime().availableProcessors() < MIN_CORES_FOR_C2) {
+                builder.environment().putIfAbsent(COMPILER_VARIABLE, "quick");
             }
             builder.environment().putAll(environment);
             builder.directory(dir.toFile());
@@ -172,11 +177,11 @@ public final class NodeProcess {
             return true;
         }
         process.get().destroy();
-        boolean orderly = await(process.get(), STOP_SECONDS);
-        if (!orderly) {
+        boolean graceful = await(process.get(), STOP_TIMEOUT_SECONDS);
+        if (!graceful) {
             kill();
         }
-        return orderly;
+        return graceful;
     }
 
     /** Returns the exit code of the process that this object started last, or empty while it runs. */

@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
  */
 public final class ProgressBar {
     private static final int WIDTH = 32;
-    private static final long REDRAW_NANOS = 100_000_000;
-    private static final long QUIET_NANOS = 1_000_000_000;
-    private static final long LINE_NANOS = 10_000_000_000L;
+    private static final long REDRAW_INTERVAL_NANOS = 100_000_000;
+    private static final long INITIAL_DELAY_NANOS = 1_000_000_000;
+    private static final long LINE_INTERVAL_NANOS = 10_000_000_000L;
 
     private final PrintWriter out;
     private final boolean terminal;
@@ -32,19 +32,19 @@ public final class ProgressBar {
         this.total = Math.max(1, total);
         this.nanoTime = nanoTime;
         this.startNanos = nanoTime.getAsLong();
-        this.dueNanos = startNanos + (terminal ? 0 : QUIET_NANOS);
+        this.dueNanos = startNanos + (terminal ? 0 : INITIAL_DELAY_NANOS);
     }
 
     /** Reports progress, and draws the bar if an update is due. */
-    public void at(long done, String note) {
+    public void update(long done, String note) {
         long now = nanoTime.getAsLong();
         boolean isDue = now - dueNanos >= 0;
         if (terminal && (isDue || done >= total)) {
-            dueNanos = now + REDRAW_NANOS;
+            dueNanos = now + REDRAW_INTERVAL_NANOS;
             out.print("\r" + line(done, note) + "\u001b[K");
             out.flush();
         } else if (!terminal && isDue) {
-            dueNanos = now + LINE_NANOS;
+            dueNanos = now + LINE_INTERVAL_NANOS;
             out.println(line(done, note));
             out.flush();
         }
@@ -52,7 +52,7 @@ public final class ProgressBar {
 
     /** Prints the final line, unless output is redirected and the work took less than a second. */
     public void done(String note) {
-        if (terminal || nanoTime.getAsLong() - startNanos >= QUIET_NANOS) {
+        if (terminal || nanoTime.getAsLong() - startNanos >= INITIAL_DELAY_NANOS) {
             result(note);
         }
     }

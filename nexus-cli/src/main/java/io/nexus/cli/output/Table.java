@@ -8,11 +8,11 @@ import java.util.List;
 public final class Table {
     private static final String GAP = "  ";
 
-    private final List<String> head;
+    private final List<String> header;
     private final List<List<String>> rows = new ArrayList<>();
 
-    public Table(String... head) {
-        this.head = List.of(head);
+    public Table(String... header) {
+        this.header = List.of(header);
     }
 
     public Table row(Object... cells) {
@@ -29,12 +29,12 @@ public final class Table {
     }
 
     public void print(PrintWriter out, Colors colors) {
-        int[] widths = new int[head.size()];
-        boolean[] numeric = new boolean[head.size()];
+        int[] widths = new int[header.size()];
+        boolean[] numeric = new boolean[header.size()];
         for (int i = 0; i < widths.length; i++) {
             int column = i;
             widths[i] = Math.max(
-                    head.get(i).length(),
+                    header.get(i).length(),
                     rows.stream()
                             .mapToInt(row -> row.get(column).length())
                             .max()
@@ -42,7 +42,7 @@ public final class Table {
             numeric[i] = !rows.isEmpty()
                     && rows.stream().allMatch(row -> row.get(column).matches("-?[0-9][0-9.,]*( ?%| ms| s)?|-"));
         }
-        out.println(colors.bold(line(head, widths, numeric)));
+        out.println(colors.bold(line(header, widths, numeric)));
         rows.forEach(row -> out.println(line(row, widths, numeric)));
         out.flush();
     }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /** Iterates over a paged list of allocations. Any node may serve each page, and the next page is prefetched. */
 public final class AllocationPages {
-    private static final int PAGE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
 
     private final NexusClient client;
 
@@ -25,27 +25,27 @@ public final class AllocationPages {
      * @param limit the maximum number to visit, or 0 for all
      * @return the last page that was read, which carries its position and staleness
      */
-    public ListAllocationsResponse each(ListAllocationsRequest filter, long limit, Consumer<Allocation> visitor) {
+    public ListAllocationsResponse forEach(ListAllocationsRequest filter, long limit, Consumer<Allocation> visitor) {
         ListAllocationsRequest.Builder request =
-                filter.toBuilder().setPageSize(limit == 0 ? PAGE : (int) Math.min(PAGE, limit));
-        CompletableFuture<ListAllocationsResponse> asked = ask(request);
-        long told = 0;
+                filter.toBuilder().setPageSize(limit == 0 ? PAGE_SIZE : (int) Math.min(PAGE_SIZE, limit));
+        CompletableFuture<ListAllocationsResponse> pending = fetch(request);
+        long visited = 0;
         while (true) {
-            ListAllocationsResponse page = Responses.await(asked);
-            long left = limit == 0 ? Long.MAX_VALUE : limit - told;
-            boolean isLast = page.getNextPageToken().isEmpty() || page.getAllocationsCount() >= left;
+            ListAllocationsResponse page = Responses.await(pending);
+            long remaining = limit == 0 ? Long.MAX_VALUE : limit - visited;
+            boolean isLast = page.getNextPageToken().isEmpty() || page.getAllocationsCount() >= remaining;
             if (!isLast) {
-                asked = ask(request.setPageToken(page.getNextPageToken()));
+                pending = fetch(request.setPageToken(page.getNextPageToken()));
             }
-            page.getAllocationsList().stream().limit(left).forEach(visitor);
-            told += Math.min(left, page.getAllocationsCount());
+            page.getAllocationsList().stream().limit(remaining).forEach(visitor);
+            visited += Math.min(remaining, page.getAllocationsCount());
             if (isLast) {
                 return page;
             }
         }
     }
 
-    private CompletableFuture<ListAllocationsResponse> ask(ListAllocationsRequest.Builder request) {
+    private CompletableFuture<ListAllocationsResponse> fetch(ListAllocationsRequest.Builder request) {
         return client.ask(QueryServiceGrpc.getListAllocationsMethod(), request.build());
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * semicolons (escaped with a backslash inside a value), and map entries are {@code key=value}. An unset field is empty.
  */
 final class FieldText {
-    private static final Set<String> TIMES = Set.of("allocated_at", "expires_at", "last_renewed");
+    private static final Set<String> TIME_FIELDS = Set.of("allocated_at", "expires_at", "last_renewed");
     private static final String SEPARATOR = ";";
     /** Parses RFC 3339, and also accepts an offset without minutes or no offset. */
     private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
@@ -86,10 +86,10 @@ final class FieldText {
     }
 
     private static String scalar(FieldDescriptor field, Object value) {
-        if (value instanceof EnumValueDescriptor named) {
-            return named.getName().substring(prefix(field).length()).toLowerCase(Locale.ROOT);
+        if (value instanceof EnumValueDescriptor enumValue) {
+            return enumValue.getName().substring(prefix(field).length()).toLowerCase(Locale.ROOT);
         }
-        if (TIMES.contains(field.getName())) {
+        if (TIME_FIELDS.contains(field.getName())) {
             return Instant.ofEpochSecond((Long) value).toString();
         }
         return value instanceof Integer number && isUnsigned(field)
@@ -115,24 +115,24 @@ final class FieldText {
      * @param zone the zone for times without an offset, or null to reject them
      * @throws IllegalArgumentException if the text is invalid
      */
-    static void put(Message.Builder to, FieldDescriptor field, String text, @Nullable ZoneId zone) {
+    static void put(Message.Builder builder, FieldDescriptor field, String text, @Nullable ZoneId zone) {
         if (text.isEmpty()) {
             return;
         }
         if (field.isMapField()) {
             for (Map.Entry<String, String> pair : pairs(text).entrySet()) {
-                Message.Builder entry = to.newBuilderForField(field);
+                Message.Builder entry = builder.newBuilderForField(field);
                 var type = entry.getDescriptorForType();
                 entry.setField(type.findFieldByNumber(1), pair.getKey())
                         .setField(type.findFieldByNumber(2), pair.getValue());
-                to.addRepeatedField(field, entry.build());
+                builder.addRepeatedField(field, entry.build());
             }
         } else if (field.isRepeated()) {
             for (String part : split(text)) {
-                to.addRepeatedField(field, value(field, part.strip(), zone));
+                builder.addRepeatedField(field, value(field, part.strip(), zone));
             }
         } else {
-            to.setField(field, value(field, text, zone));
+            builder.setField(field, value(field, text, zone));
         }
     }
 
@@ -152,10 +152,13 @@ final class FieldText {
         try {
             return switch (field.getJavaType()) {
                 case STRING -> text;
-                case LONG -> TIMES.contains(field.getName()) ? seconds(text, zone) : (Object) Long.parseLong(text);
+                case LONG ->
+                    TIME_FIELDS.contains(field.getName())
+                            ? parseUnixSeconds(text, zone)
+                            : (Object) Long.parseLong(text);
                 case INT -> isUnsigned(field) ? Integer.parseUnsignedInt(text) : Integer.parseInt(text);
-                case BOOLEAN -> truth(text);
-                case ENUM -> named(field, text);
+                case BOOLEAN -> parseBoolean(text);
+                case ENUM -> parseEnum(field, text);
                 default -> throw new IllegalArgumentException("This field cannot be imported.");
             };
         } catch (NumberFormatException e) {
@@ -163,29 +166,29 @@ final class FieldText {
         }
     }
 
-    private static boolean truth(String text) {
+    private static boolean parseBoolean(String text) {
         if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
             throw new IllegalArgumentException("'" + text + "' is neither true nor false.");
         }
         return text.equalsIgnoreCase("true");
     }
 
-    private static EnumValueDescriptor named(FieldDescriptor field, String text) {
+    private static EnumValueDescriptor parseEnum(FieldDescriptor field, String text) {
         String name = text.toUpperCase(Locale.ROOT);
         String full = name.startsWith(prefix(field)) ? name : prefix(field) + name;
         EnumValueDescriptor value = field.getEnumType().findValueByName(full);
         if (value == null) {
             throw new IllegalArgumentException("'" + text + "' is not one of: "
                     + field.getEnumType().getValues().stream()
-                            .filter(known -> known.getNumber() != 0)
-                            .map(known -> scalar(field, known))
+                            .filter(candidate -> candidate.getNumber() != 0)
+                            .map(candidate -> scalar(field, candidate))
                             .collect(Collectors.joining(", ")));
         }
         return value;
     }
 
     /** Parses RFC 3339 or Unix seconds. A fraction of a second rounds up, so that no lease ends early. */
-    private static long seconds(String text, @Nullable ZoneId zone) {
+    private static long parseUnixSeconds(String text, @Nullable ZoneId zone) {
         if (text.matches("[0-9]{1,12}")) {
             return Long.parseLong(text);
         }

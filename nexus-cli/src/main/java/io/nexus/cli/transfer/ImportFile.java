@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.api.mapping.CsvLine;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.Plurals;
-import io.nexus.cli.transfer.Export.Kind;
+import io.nexus.cli.transfer.ExportWriter.Kind;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.ZoneId;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and validates an import file: the output of {@link Export}, or another tool's CSV with a header line. The whole
+ * Reads and validates an import file: the output of {@link ExportWriter}, or another tool's CSV with a header line. The whole
  * file is held in memory before anything is applied, which takes about 0.6 GB for a million rows.
  */
 public final class ImportFile {
@@ -40,13 +40,13 @@ public final class ImportFile {
             Map.entry("hwaddr", "mac"),
             Map.entry("type", "alloc_type"));
 
-    private static final Map<Kind, List<String>> NEEDED = Map.of(
+    private static final Map<Kind, List<String>> REQUIRED_COLUMNS = Map.of(
             Kind.POOL, List.of("id"),
             Kind.ALLOCATION, List.of("subscriber_id", "ip"),
             Kind.RESERVATION, List.of("ip"));
 
     private final Settings settings;
-    private final RowRules rules;
+    private final RowParser parser;
     private final Map<String, PoolSpec> pools = new TreeMap<>();
     private final List<ImportRow> rows = new ArrayList<>();
     private final List<ReservedRow> reserved = new ArrayList<>();
@@ -60,34 +60,34 @@ public final class ImportFile {
      * @param columns the file's column name for each Nexus field
      * @param poolId the pool for rows that name none, or empty if every row must name one
      * @param skipsFree whether rows without a subscriber are skipped instead of rejected
-     * @param reserves whether CSV rows are reservations instead of allocations
+     * @param isReservations whether CSV rows are reservations instead of allocations
      * @param zone the zone for times without an offset, or null to reject them
      */
     public record Settings(
             Map<String, String> columns,
             String poolId,
             boolean skipsFree,
-            boolean reserves,
+            boolean isReservations,
             @Nullable ZoneId zone) {}
 
     /** A validation error in one line. */
-    public record Problem(long line, String column, String what) {
+    public record Problem(long line, String column, String message) {
         @Override
         public String toString() {
-            return "line " + line + (column.isEmpty() ? "" : ", " + column) + ": " + what;
+            return "line " + line + (column.isEmpty() ? "" : ", " + column) + ": " + message;
         }
     }
 
-    private static final int PROBLEMS_KEPT = 1_000;
+    private static final int MAX_PROBLEMS = 1_000;
 
     /**
      * Creates a reader for one file.
      *
-     * @param known the cluster's pools by id
+     * @param existingPools the cluster's pools by id
      */
-    public ImportFile(Settings settings, Map<String, PoolSpec> known) {
+    public ImportFile(Settings settings, Map<String, PoolSpec> existingPools) {
         this.settings = settings;
-        this.rules = new RowRules(known, settings.zone);
+        this.parser = new RowParser(existingPools, settings.zone);
     }
 
     public Map<String, PoolSpec> pools() {
@@ -120,8 +120,8 @@ public final class ImportFile {
     public void read(BufferedReader in) throws IOException {
         in.mark(1);
         int first = in.read();
-        boolean isMarked = first == '\ufeff'; // byte order mark
-        if (!isMarked) {
+        boolean hasByteOrderMark = first == '\ufeff'; // byte order mark
+        if (!hasByteOrderMark) {
             in.reset();
         }
         in.mark(1);
@@ -132,24 +132,24 @@ public final class ImportFile {
         } else {
             readCsv(new Csv(in));
         }
-        rules.forget();
+        parser.clearIndexes();
     }
 
     private void readCsv(Csv csv) throws IOException {
-        List<String> head = csv.next();
-        if (head == null) {
+        List<String> header = csv.next();
+        if (header == null) {
             return;
         }
-        List<String> names = head.stream().map(this::name).toList();
+        List<String> names = header.stream().map(this::fieldName).toList();
         boolean isPools = (names.contains("cidr") || names.contains("range")) && !names.contains("subscriber_id");
-        Kind kind = isPools ? Kind.POOL : settings.reserves ? Kind.RESERVATION : Kind.ALLOCATION;
-        for (String needed : NEEDED.getOrDefault(kind, List.of())) {
-            if (!names.contains(needed)) {
+        Kind kind = isPools ? Kind.POOL : settings.isReservations ? Kind.RESERVATION : Kind.ALLOCATION;
+        for (String required : REQUIRED_COLUMNS.getOrDefault(kind, List.of())) {
+            if (!names.contains(required)) {
                 problem(
                         1,
-                        needed,
-                        "The column is missing. Name it with --map " + needed + "=NAME. The file has these columns: "
-                                + String.join(", ", head));
+                        required,
+                        "The column is missing. Name it with --map " + required + "=NAME. The file has these columns: "
+                                + String.join(", ", header));
                 return;
             }
         }
@@ -166,7 +166,7 @@ public final class ImportFile {
             for (int i = 0; i < names.size(); i++) {
                 cells.put(names.get(i), text(names.get(i), record.get(i), csv.wasQuoted(i)));
             }
-            take(csv.line(), kind, cells);
+            addRow(csv.line(), kind, cells);
         }
     }
 
@@ -181,16 +181,16 @@ public final class ImportFile {
         return mayBeEscaped && CsvLine.isEscaped(candidate) ? candidate.substring(1) : cell.strip();
     }
 
-    private String name(String theirs) {
-        String plain = theirs.strip();
+    private String fieldName(String columnName) {
+        String plain = columnName.strip();
         for (Map.Entry<String, String> column : settings.columns.entrySet()) {
             if (column.getValue().equalsIgnoreCase(plain)) {
                 return column.getKey();
             }
         }
         String lower = plain.toLowerCase(Locale.ROOT).replace('-', '_');
-        String ours = ALIASES.getOrDefault(lower, lower);
-        return settings.columns.containsKey(ours) ? "" : ours; // --map assigns another column to this field.
+        String field = ALIASES.getOrDefault(lower, lower);
+        return settings.columns.containsKey(field) ? "" : field; // --map assigns another column to this field.
     }
 
     private void readLines(BufferedReader in) throws IOException {
@@ -213,10 +213,10 @@ public final class ImportFile {
         }
         Kind kind = tree.has("cidr") || (tree.has("range") && !tree.has("subscriber_id")) ? Kind.POOL : Kind.ALLOCATION;
         JsonNode body = tree;
-        for (Kind named : Kind.values()) {
-            String name = named.name().toLowerCase(Locale.ROOT);
+        for (Kind candidate : Kind.values()) {
+            String name = candidate.name().toLowerCase(Locale.ROOT);
             if (tree.has(name)) {
-                kind = named;
+                kind = candidate;
                 body = tree.get(name);
             }
         }
@@ -225,8 +225,8 @@ public final class ImportFile {
             return;
         }
         Map<String, String> cells = new LinkedHashMap<>();
-        body.fields().forEachRemaining(field -> cells.put(name(field.getKey()), text(field.getValue())));
-        take(line, kind, cells);
+        body.fields().forEachRemaining(field -> cells.put(fieldName(field.getKey()), text(field.getValue())));
+        addRow(line, kind, cells);
     }
 
     private static String text(JsonNode value) {
@@ -238,36 +238,37 @@ public final class ImportFile {
         return value.isNull() ? "" : value.asText();
     }
 
-    private void take(long line, Kind kind, Map<String, String> cells) {
+    private void addRow(long line, Kind kind, Map<String, String> cells) {
         try {
             if (kind != Kind.POOL && cells.getOrDefault("pool_id", "").isEmpty()) {
                 cells.put("pool_id", settings.poolId);
             }
             if (kind == Kind.POOL) {
-                PoolSpec pool = rules.pool(cells);
+                PoolSpec pool = parser.pool(cells);
                 if (pools.putIfAbsent(pool.getId(), pool) != null) {
-                    throw new RowRules.Wrong("id", "Pool " + pool.getId() + " is already defined in an earlier line.");
+                    throw new RowParser.InvalidCellException(
+                            "id", "Pool " + pool.getId() + " is already defined in an earlier line.");
                 }
             } else if (kind == Kind.RESERVATION) {
-                reserved.add(rules.reservation(line, cells));
+                reserved.add(parser.reservation(line, cells));
             } else if (settings.skipsFree
                     && cells.getOrDefault("subscriber_id", "").isEmpty()) {
                 skipped++;
             } else {
-                @Nullable ImportRow row = rules.row(line, cells);
+                @Nullable ImportRow row = parser.allocation(line, cells);
                 if (row != null) {
                     rows.add(row);
                 }
             }
-        } catch (RowRules.Wrong wrong) {
-            problem(line, wrong.column(), String.valueOf(wrong.getMessage()));
+        } catch (RowParser.InvalidCellException invalid) {
+            problem(line, invalid.column(), String.valueOf(invalid.getMessage()));
         }
     }
 
-    private void problem(long line, String column, String what) {
+    private void problem(long line, String column, String message) {
         problemCount++;
-        if (problems.size() < PROBLEMS_KEPT) {
-            problems.add(new Problem(line, column, what));
+        if (problems.size() < MAX_PROBLEMS) {
+            problems.add(new Problem(line, column, message));
         }
     }
 }

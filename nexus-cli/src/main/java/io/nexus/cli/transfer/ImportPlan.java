@@ -19,21 +19,21 @@ import java.util.function.LongConsumer;
 public final class ImportPlan {
     private final List<ImportRow> rows;
     private final Map<ImportRow.Unit, ImportRow> byUnit = new HashMap<>();
-    private final Map<ImportRow.Owner, ImportRow> byOwner = new HashMap<>();
-    private long read;
+    private final Map<ImportRow.Holder, ImportRow> byHolder = new HashMap<>();
+    private long allocationsRead;
 
     public ImportPlan(List<ImportRow> rows) {
         this.rows = rows;
         rows.stream().filter(row -> row.state() != State.ENDED).forEach(row -> {
             byUnit.put(row.unit(), row);
-            byOwner.put(row.owner(), row);
+            byHolder.put(row.holder(), row);
         });
     }
 
     /** Returns the ids of the pools that the rows name. */
     public Set<String> pools() {
         Set<String> pools = new TreeSet<>();
-        rows.forEach(row -> pools.add(row.wanted().getPoolId()));
+        rows.forEach(row -> pools.add(row.allocation().getPoolId()));
         return pools;
     }
 
@@ -49,31 +49,31 @@ public final class ImportPlan {
             if (existing.contains(pool)) {
                 ListAllocationsRequest all =
                         ListAllocationsRequest.newBuilder().setPoolId(pool).build();
-                new AllocationPages(client).each(all, 0, held -> {
+                new AllocationPages(client).forEach(all, 0, held -> {
                     compare(held);
-                    progress.accept(++read);
+                    progress.accept(++allocationsRead);
                 });
             }
         }
         rows.stream()
                 .filter(row -> row.state() == State.NEW && row.ttl(nowSeconds) == null)
-                .forEach(row -> row.become(State.ENDED));
+                .forEach(row -> row.setState(State.ENDED));
     }
 
     void compare(Allocation held) {
         Parsed<Prefix> parsed = AddressText.parsePrefix(held.getIp() + "/" + held.getPrefixLength());
-        ImportRow.Owner owner = ImportRow.Owner.of(held);
-        ImportRow there = byUnit.get(new ImportRow.Unit(held.getPoolId(), parsed.get()));
-        ImportRow his = byOwner.get(owner);
-        if (there != null && there.owner().equals(owner)) {
-            there.become(State.UNCHANGED);
+        ImportRow.Holder holder = ImportRow.Holder.of(held);
+        ImportRow sameUnit = byUnit.get(new ImportRow.Unit(held.getPoolId(), parsed.get()));
+        ImportRow sameHolder = byHolder.get(holder);
+        if (sameUnit != null && sameUnit.holder().equals(holder)) {
+            sameUnit.setState(State.UNCHANGED);
             return;
         }
-        if (there != null) {
-            there.conflicts("ADDRESS_TAKEN", "the address is held by " + held.getSubscriberId());
+        if (sameUnit != null) {
+            sameUnit.markConflict("ADDRESS_TAKEN", "the address is held by " + held.getSubscriberId());
         }
-        if (his != null) {
-            his.conflicts("ADDRESS_TAKEN", "the subscriber already holds " + held.getIp() + " in the pool");
+        if (sameHolder != null) {
+            sameHolder.markConflict("ADDRESS_TAKEN", "the subscriber already holds " + held.getIp() + " in the pool");
         }
     }
 

@@ -25,9 +25,9 @@ public final class ImportRow {
     }
 
     /** Identifies the holder of an allocation within its pool. */
-    record Owner(String poolId, String subscriber, String duid, int iaid) {
-        static Owner of(Allocation row) {
-            return new Owner(row.getPoolId(), row.getSubscriberId(), row.getDuid(), row.getIaid());
+    record Holder(String poolId, String subscriber, String duid, int iaid) {
+        static Holder of(Allocation row) {
+            return new Holder(row.getPoolId(), row.getSubscriberId(), row.getDuid(), row.getIaid());
         }
     }
 
@@ -35,7 +35,7 @@ public final class ImportRow {
     record Unit(String poolId, Prefix prefix) {}
 
     private final long line;
-    private final Allocation wanted;
+    private final Allocation allocation;
     private final Prefix prefix;
     private final long ttlSeconds;
     private volatile State state = State.NEW;
@@ -47,9 +47,9 @@ public final class ImportRow {
      *
      * @param ttlSeconds the lease time, or 0 to use {@code expires_at} or the pool's default
      */
-    ImportRow(long line, Allocation wanted, Prefix prefix, long ttlSeconds) {
+    ImportRow(long line, Allocation allocation, Prefix prefix, long ttlSeconds) {
         this.line = line;
-        this.wanted = wanted;
+        this.allocation = allocation;
         this.prefix = prefix;
         this.ttlSeconds = ttlSeconds;
     }
@@ -58,8 +58,8 @@ public final class ImportRow {
         return line;
     }
 
-    public Allocation wanted() {
-        return wanted;
+    public Allocation allocation() {
+        return allocation;
     }
 
     public State state() {
@@ -74,25 +74,25 @@ public final class ImportRow {
         return detail;
     }
 
-    Owner owner() {
-        return Owner.of(wanted);
+    Holder holder() {
+        return Holder.of(allocation);
     }
 
     Unit unit() {
-        return new Unit(wanted.getPoolId(), prefix);
+        return new Unit(allocation.getPoolId(), prefix);
     }
 
     public String address() {
         return prefix.toString();
     }
 
-    void become(State now) {
-        state = now;
+    void setState(State newState) {
+        state = newState;
     }
 
-    void conflicts(String why, String text) {
+    void markConflict(String reasonCode, String text) {
         state = State.CONFLICTING;
-        reason = why;
+        reason = reasonCode;
         detail = text;
     }
 
@@ -102,10 +102,10 @@ public final class ImportRow {
      */
     @Nullable
     Long ttl(long nowSeconds) {
-        boolean isLease = wanted.getAllocType() != AllocType.ALLOC_TYPE_PERMANENT;
-        if (isLease && wanted.getExpiresAt() > 0) {
-            long left = wanted.getExpiresAt() - nowSeconds;
-            return left > 0 ? left : null;
+        boolean isLease = allocation.getAllocType() != AllocType.ALLOC_TYPE_PERMANENT;
+        if (isLease && allocation.getExpiresAt() > 0) {
+            long remaining = allocation.getExpiresAt() - nowSeconds;
+            return remaining > 0 ? remaining : null;
         }
         return isLease ? ttlSeconds : 0L;
     }

@@ -26,22 +26,22 @@ import org.jspecify.annotations.Nullable;
 public final class ImportRun {
     private final NexusClient client;
     private final InstantSource clock;
-    private final int underWayMax;
-    private final Semaphore free;
+    private final int maxInFlight;
+    private final Semaphore permits;
     private final AtomicLong done = new AtomicLong();
-    private final AtomicReference<@Nullable NexusClientException> stopped = new AtomicReference<>();
+    private final AtomicReference<@Nullable NexusClientException> firstFailure = new AtomicReference<>();
 
     /**
      * Prepares an import.
      *
      * @param clock read just before each request, so that a lease gets the time it has left then
-     * @param underWayMax the maximum number of requests in flight
+     * @param maxInFlight the maximum number of requests in flight
      */
-    public ImportRun(NexusClient client, InstantSource clock, int underWayMax) {
+    public ImportRun(NexusClient client, InstantSource clock, int maxInFlight) {
         this.client = client;
         this.clock = clock;
-        this.underWayMax = underWayMax;
-        this.free = new Semaphore(underWayMax);
+        this.maxInFlight = maxInFlight;
+        this.permits = new Semaphore(maxInFlight);
     }
 
     /**
@@ -51,9 +51,9 @@ public final class ImportRun {
      */
     public void run(List<ImportRow> rows, LongConsumer progress) {
         try (NexusStream stream = client.stream()) {
-            askAll(stream, rows, progress);
+            sendAll(stream, rows, progress);
         }
-        NexusClientException failure = stopped.get();
+        NexusClientException failure = firstFailure.get();
         if (failure != null) {
             throw new CommandException(
                     ExitCode.of(failure),
@@ -63,60 +63,60 @@ public final class ImportRun {
         }
     }
 
-    private void askAll(NexusStream stream, List<ImportRow> rows, LongConsumer progress) {
+    private void sendAll(NexusStream stream, List<ImportRow> rows, LongConsumer progress) {
         for (ImportRow row : rows) {
-            if (row.state() != State.NEW || stopped.get() != null) {
+            if (row.state() != State.NEW || firstFailure.get() != null) {
                 continue;
             }
-            free.acquireUninterruptibly();
+            permits.acquireUninterruptibly();
             Long ttl = row.ttl(clock.instant().getEpochSecond());
             if (ttl == null) {
-                free.release();
-                row.become(State.ENDED);
+                permits.release();
+                row.setState(State.ENDED);
             } else {
-                ask(stream, row, ttl);
+                send(stream, row, ttl);
             }
             progress.accept(done.get());
         }
-        free.acquireUninterruptibly(underWayMax);
+        permits.acquireUninterruptibly(maxInFlight);
         progress.accept(done.get());
     }
 
-    private void ask(NexusStream stream, ImportRow row, long ttlSeconds) {
-        Allocation wanted = row.wanted();
+    private void send(NexusStream stream, ImportRow row, long ttlSeconds) {
+        Allocation allocation = row.allocation();
         AllocateRequest request = AllocateRequest.newBuilder()
-                .setPoolId(wanted.getPoolId())
-                .setSubscriberId(wanted.getSubscriberId())
+                .setPoolId(allocation.getPoolId())
+                .setSubscriberId(allocation.getSubscriberId())
                 .setIp(row.address())
-                .setAllocType(wanted.getAllocType())
+                .setAllocType(allocation.getAllocType())
                 .setTtlSeconds(ttlSeconds)
-                .setMac(wanted.getMac())
-                .setDuid(wanted.getDuid())
-                .setIaid(wanted.getIaid())
-                .setGatewayId(wanted.getGatewayId())
-                .setCircuitId(wanted.getCircuitId())
+                .setMac(allocation.getMac())
+                .setDuid(allocation.getDuid())
+                .setIaid(allocation.getIaid())
+                .setGatewayId(allocation.getGatewayId())
+                .setCircuitId(allocation.getCircuitId())
                 .build();
         // The callback records the outcome in the row, so the future is not needed.
-        var unused = stream.allocate(request).handle((answer, thrown) -> {
+        var unused = stream.allocate(request).handle((response, thrown) -> {
             try {
-                if (answer != null) {
-                    given(row, answer);
+                if (response != null) {
+                    onSuccess(row, response);
                 } else if (thrown != null) {
-                    refused(row, thrown);
+                    onFailure(row, thrown);
                 }
             } finally {
-                free.release();
+                permits.release();
             }
             return null;
         });
     }
 
-    private void given(ImportRow row, AllocateResponse answer) {
-        row.become(answer.getCreated() ? State.IMPORTED : State.UNCHANGED);
+    private void onSuccess(ImportRow row, AllocateResponse response) {
+        row.setState(response.getCreated() ? State.IMPORTED : State.UNCHANGED);
         done.incrementAndGet();
     }
 
-    private void refused(ImportRow row, Throwable thrown) {
+    private void onFailure(ImportRow row, Throwable thrown) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (!(cause instanceof NexusClientException failure)) {
@@ -124,10 +124,10 @@ public final class ImportRun {
         }
         switch (ExitCode.of(failure)) {
             case REFUSED, NOT_FOUND, USAGE -> {
-                row.conflicts(failure.reason(), String.valueOf(failure.getMessage()));
+                row.markConflict(failure.reason(), String.valueOf(failure.getMessage()));
                 done.incrementAndGet();
             }
-            default -> stopped.compareAndSet(null, failure);
+            default -> firstFailure.compareAndSet(null, failure);
         }
     }
 }

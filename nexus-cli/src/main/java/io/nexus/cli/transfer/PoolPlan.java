@@ -19,10 +19,10 @@ import java.util.Map;
  * reopened it, or an earlier import was interrupted.
  */
 public final class PoolPlan {
-    private final List<PoolSpec> fresh = new ArrayList<>();
-    private final List<PoolSpec> drained = new ArrayList<>();
+    private final List<PoolSpec> missing = new ArrayList<>();
+    private final List<PoolSpec> toDrain = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
-    private final int asked;
+    private final int requested;
 
     /**
      * Classifies the pools of the file.
@@ -30,17 +30,17 @@ public final class PoolPlan {
      * @param existing the cluster's pools by id
      * @param drain whether to drain existing pools that the file marks as draining
      */
-    public PoolPlan(Collection<PoolSpec> asked, Map<String, PoolSpec> existing, boolean drain) {
-        this.asked = asked.size();
-        for (PoolSpec pool : asked) {
-            PoolSpec there = existing.get(pool.getId());
-            if (there == null) {
-                fresh.add(pool);
-            } else if (!isAsAsked(withoutDraining(pool), there)) {
+    public PoolPlan(Collection<PoolSpec> requested, Map<String, PoolSpec> existing, boolean drain) {
+        this.requested = requested.size();
+        for (PoolSpec pool : requested) {
+            PoolSpec current = existing.get(pool.getId());
+            if (current == null) {
+                missing.add(pool);
+            } else if (!matches(withoutDraining(pool), current)) {
                 conflicts.add("Pool " + pool.getId() + " exists with different settings and is left unchanged.");
-            } else if (pool.getDraining() && !there.getDraining() && drain) {
-                drained.add(pool);
-            } else if (pool.getDraining() && !there.getDraining()) {
+            } else if (pool.getDraining() && !current.getDraining() && drain) {
+                toDrain.add(pool);
+            } else if (pool.getDraining() && !current.getDraining()) {
                 conflicts.add("Pool " + pool.getId()
                         + " is draining in the file but not in the cluster: it was reopened, or an import was"
                         + " interrupted. Add --drain to drain it.");
@@ -50,7 +50,7 @@ public final class PoolPlan {
 
     /** Creates the missing pools. Blocks. */
     public void create(NexusClient client) {
-        for (PoolSpec pool : fresh) {
+        for (PoolSpec pool : missing) {
             Responses.await(client.createPool(CreatePoolRequest.newBuilder()
                     .setSpec(withoutDraining(pool))
                     .build()));
@@ -59,8 +59,8 @@ public final class PoolPlan {
 
     /** Drains the pools that need it. Call this last, because a draining pool accepts no allocations. Blocks. */
     public void drain(NexusClient client) {
-        List<PoolSpec> ready = new ArrayList<>(drained);
-        fresh.stream().filter(PoolSpec::getDraining).forEach(ready::add);
+        List<PoolSpec> ready = new ArrayList<>(toDrain);
+        missing.stream().filter(PoolSpec::getDraining).forEach(ready::add);
         for (PoolSpec pool : ready) {
             Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
                     .setSpec(PoolSpec.newBuilder().setId(pool.getId()).setDraining(true))
@@ -70,17 +70,17 @@ public final class PoolPlan {
     }
 
     /** Returns the number of pools that are not in the cluster. */
-    public int fresh() {
-        return fresh.size();
+    public int newCount() {
+        return missing.size();
     }
 
     public int unchanged() {
-        return asked - fresh.size() - drained.size() - conflicts.size();
+        return requested - missing.size() - toDrain.size() - conflicts.size();
     }
 
     /** Returns the number of existing pools that this import drains. */
-    public int drained() {
-        return drained.size();
+    public int drainCount() {
+        return toDrain.size();
     }
 
     /** Returns one message for each conflict. */
@@ -93,8 +93,8 @@ public final class PoolPlan {
     }
 
     /** Returns whether every field that the file sets has the same value in the existing pool. */
-    static boolean isAsAsked(PoolSpec asked, PoolSpec existing) {
-        for (Map.Entry<FieldDescriptor, Object> field : asked.getAllFields().entrySet()) {
+    static boolean matches(PoolSpec requested, PoolSpec existing) {
+        for (Map.Entry<FieldDescriptor, Object> field : requested.getAllFields().entrySet()) {
             boolean isLength = field.getKey().getName().equals("prefix_length")
                     && !existing.getCidr().contains(":");
             if (!isLength && !field.getValue().equals(existing.getField(field.getKey()))) {

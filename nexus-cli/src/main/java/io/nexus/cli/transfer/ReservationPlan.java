@@ -17,41 +17,41 @@ import java.util.concurrent.CompletableFuture;
 
 /** Compares the reservations in a file with the cluster, and adds the new ones. It can be interrupted and run again. */
 public final class ReservationPlan {
-    private static final int UNDER_WAY_MAX = 256;
+    private static final int MAX_IN_FLIGHT = 256;
 
-    private final List<ReservedRow> open;
+    private final List<ReservedRow> pending;
     private final List<String> conflicts = new ArrayList<>();
     private long unchanged;
-    private long entered;
+    private long added;
 
-    ReservationPlan(List<ReservedRow> wanted) {
-        this.open = new ArrayList<>(wanted);
+    ReservationPlan(List<ReservedRow> requested) {
+        this.pending = new ArrayList<>(requested);
     }
 
     /** Removes the rows that are unchanged or that conflict with the cluster's reservations. Blocks. */
     public void compare(NexusClient client, Set<String> existing) {
         Set<String> pools = new TreeSet<>();
-        open.forEach(row -> pools.add(row.unit().poolId()));
+        pending.forEach(row -> pools.add(row.unit().poolId()));
         pools.retainAll(existing);
-        List<ReservedRow> there = new ArrayList<>();
+        List<ReservedRow> current = new ArrayList<>();
         for (String pool : pools) {
             Responses.await(client.reservations().list(pool))
                     .getReservationsList()
-                    .forEach(known -> there.add(ReservedRow.of(pool, known)));
+                    .forEach(reservation -> current.add(ReservedRow.of(pool, reservation)));
         }
-        compare(there);
+        compare(current);
     }
 
     /** Compares each row with the given reservations and with the earlier rows of the file. */
-    void compare(List<ReservedRow> there) {
+    void compare(List<ReservedRow> current) {
         Map<ImportRow.Unit, ReservedRow> byUnit = new HashMap<>();
         Map<ReservedRow.Claim, ReservedRow> byClaim = new HashMap<>();
-        for (ReservedRow row : there) {
+        for (ReservedRow row : current) {
             byUnit.put(row.unit(), row);
             byClaim.put(row.claim(), row);
         }
-        List<ReservedRow> fresh = new ArrayList<>();
-        for (ReservedRow row : open) {
+        List<ReservedRow> newRows = new ArrayList<>();
+        for (ReservedRow row : pending) {
             ReservedRow sameUnit = byUnit.get(row.unit());
             ReservedRow sameClaim = byClaim.get(row.claim());
             if (sameUnit != null && sameUnit.claimant().equals(row.claimant())) {
@@ -63,38 +63,38 @@ public final class ReservationPlan {
             } else {
                 byUnit.put(row.unit(), row);
                 byClaim.put(row.claim(), row);
-                fresh.add(row);
+                newRows.add(row);
             }
         }
-        open.clear();
-        open.addAll(fresh);
+        pending.clear();
+        pending.addAll(newRows);
     }
 
-    private void conflict(ReservedRow row, String why) {
+    private void conflict(ReservedRow row, String reason) {
         conflicts.add("line " + row.line() + ": " + row.address() + " of pool "
-                + row.unit().poolId() + " " + why);
+                + row.unit().poolId() + " " + reason);
     }
 
     /**
      * Adds the new reservations. Blocks. If the cluster cannot serve a request, it stops and keeps what it has added.
      */
     public void apply(NexusClient client) {
-        for (int from = 0; from < open.size(); from += UNDER_WAY_MAX) {
-            List<ReservedRow> rows = open.subList(from, Math.min(open.size(), from + UNDER_WAY_MAX));
-            List<CompletableFuture<ReserveResponse>> asked = rows.stream()
+        for (int from = 0; from < pending.size(); from += MAX_IN_FLIGHT) {
+            List<ReservedRow> rows = pending.subList(from, Math.min(pending.size(), from + MAX_IN_FLIGHT));
+            List<CompletableFuture<ReserveResponse>> responses = rows.stream()
                     .map(row -> client.reservations().reserve(row.request()))
                     .toList();
             for (int i = 0; i < rows.size(); i++) {
-                take(rows.get(i), asked.get(i));
+                recordOutcome(rows.get(i), responses.get(i));
             }
         }
-        open.clear();
+        pending.clear();
     }
 
-    private void take(ReservedRow row, CompletableFuture<ReserveResponse> answer) {
+    private void recordOutcome(ReservedRow row, CompletableFuture<ReserveResponse> response) {
         try {
-            if (Responses.await(answer).getChanged()) {
-                entered++;
+            if (Responses.await(response).getChanged()) {
+                added++;
             } else {
                 unchanged++;
             }
@@ -104,7 +104,7 @@ public final class ReservationPlan {
                 default ->
                     throw new CommandException(
                             ExitCode.of(e),
-                            "The import stopped after " + Plurals.count(entered, "reservation") + ": " + e.getMessage()
+                            "The import stopped after " + Plurals.count(added, "reservation") + ": " + e.getMessage()
                                     + System.lineSeparator()
                                     + "Imported reservations are kept. Run the same command again to continue.");
             }
@@ -112,8 +112,8 @@ public final class ReservationPlan {
     }
 
     /** Returns the number of new reservations; after {@link #apply}, the number that were added. */
-    public long fresh() {
-        return open.size() + entered;
+    public long newCount() {
+        return pending.size() + added;
     }
 
     public long unchanged() {

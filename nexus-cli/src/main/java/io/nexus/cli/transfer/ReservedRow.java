@@ -18,14 +18,14 @@ record ReservedRow(long line, ImportRow.Unit unit, Claimant claimant) {
     record Claim(String poolId, Claimant claimant) {}
 
     /** Converts a reservation of the cluster. Its line number is 0. */
-    static ReservedRow of(String poolId, Reservation there) {
-        Claimant.Kind kind = Claimant.Kind.valueOf(there.getKind());
-        String name = there.getName();
+    static ReservedRow of(String poolId, Reservation reservation) {
+        Claimant.Kind kind = Claimant.Kind.valueOf(reservation.getKind());
+        String name = reservation.getName();
         return new ReservedRow(
                 0,
                 new ImportRow.Unit(
                         poolId,
-                        AddressText.parsePrefix(there.getIp() + "/" + there.getPrefixLength())
+                        AddressText.parsePrefix(reservation.getIp() + "/" + reservation.getPrefixLength())
                                 .get()),
                 new Claimant(kind, kind == Claimant.Kind.MAC ? name.replace(":", "") : name));
     }
@@ -33,28 +33,28 @@ record ReservedRow(long line, ImportRow.Unit unit, Claimant claimant) {
     /**
      * Returns the claimant of a request.
      *
-     * @throws RowRules.Wrong unless exactly one of subscriber id, MAC address and DUID is set and valid
+     * @throws RowParser.InvalidCellException unless exactly one of subscriber id, MAC address and DUID is set and valid
      */
-    static Claimant claimant(ReserveRequest.Builder asked) {
-        int ways = (asked.getSubscriberId().isEmpty() ? 0 : 1)
-                + (asked.getMac().isEmpty() ? 0 : 1)
-                + (asked.getDuid().isEmpty() ? 0 : 1);
-        if (ways != 1) {
-            throw new RowRules.Wrong(
+    static Claimant claimant(ReserveRequest.Builder request) {
+        int identifiers = (request.getSubscriberId().isEmpty() ? 0 : 1)
+                + (request.getMac().isEmpty() ? 0 : 1)
+                + (request.getDuid().isEmpty() ? 0 : 1);
+        if (identifiers != 1) {
+            throw new RowParser.InvalidCellException(
                     "subscriber_id", "A reservation needs exactly one of subscriber_id, mac and duid.");
         }
-        if (!asked.getMac().isEmpty()) {
-            return Claimant.mac(octets("mac", Macs.parse(asked.getMac())));
+        if (!request.getMac().isEmpty()) {
+            return Claimant.mac(octets("mac", Macs.parse(request.getMac())));
         }
-        if (!asked.getDuid().isEmpty()) {
-            return Claimant.duid(octets("duid", Duids.parse(asked.getDuid())), asked.getIaid());
+        if (!request.getDuid().isEmpty()) {
+            return Claimant.duid(octets("duid", Duids.parse(request.getDuid())), request.getIaid());
         }
-        RowRules.reject("subscriber_id", Ids.subscriberProblem(asked.getSubscriberId()));
-        return Claimant.subscriber(Ids.subscriber(asked.getSubscriberId()));
+        RowParser.reject("subscriber_id", Ids.subscriberProblem(request.getSubscriberId()));
+        return Claimant.subscriber(Ids.subscriber(request.getSubscriberId()));
     }
 
     private static byte[] octets(String column, Parsed<byte[]> parsed) {
-        RowRules.reject(column, parsed.problem());
+        RowParser.reject(column, parsed.problem());
         return parsed.get();
     }
 

@@ -24,7 +24,7 @@ class AgeLimitTest {
     @Test
     void require_olderOrUnknown_namesThem() {
         Map<Integer, Long> ages = new TreeMap<>(Map.of(0, 5L, 3, 60_001L, 7, -1L));
-        BackupFailure failure = catchThrowableOfType(BackupFailure.class, () -> limit.require(ages));
+        BackupException failure = catchThrowableOfType(BackupException.class, () -> limit.require(ages));
         assertThat(failure).hasMessageContaining("older than 60 s: 3 (60 s), 7 (unknown).");
         assertThat(failure.stale()).isTrue();
         assertThatCode(() -> AgeLimit.NONE.require(ages)).doesNotThrowAnyException();

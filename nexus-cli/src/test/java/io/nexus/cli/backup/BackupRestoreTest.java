@@ -60,25 +60,25 @@ class BackupRestoreTest {
         try (OneNodeCluster target = new OneNodeCluster(dir.resolve("target"))) {
             BackupChain chain = BackupChain.open(later);
             chain.verify();
-            RestoreRun.Result result = restore(target, chain, new RestoreRun.Terms(null, false));
+            RestoreRun.Result result = restore(target, chain, new RestoreRun.Options(null, false));
             assertThat(conflicts).isEmpty();
             assertThat(result.pools()).isEqualTo(3);
             assertThat(result.records()).isEqualTo(3);
             assertThat(target.answers()).isEqualTo(before);
 
-            assertThatThrownBy(() -> restore(target, chain, new RestoreRun.Terms(null, false)))
-                    .isInstanceOf(BackupFailure.class)
+            assertThatThrownBy(() -> restore(target, chain, new RestoreRun.Options(null, false)))
+                    .isInstanceOf(BackupException.class)
                     .hasMessageContaining("empty cluster");
-            RestoreRun.Result again = restore(target, chain, new RestoreRun.Terms(null, true));
+            RestoreRun.Result again = restore(target, chain, new RestoreRun.Options(null, true));
             assertThat(conflicts).isEmpty();
             assertThat(again.records()).isZero();
-            RestoreRun.Terms lost = new RestoreRun.Terms(null, true, true);
+            RestoreRun.Options lost = new RestoreRun.Options(null, true, true);
             assertThat(restore(target, chain, lost).records()).isEqualTo(3);
             assertThat(target.answers()).as("restored twice").isEqualTo(before);
 
             assertThat(target.allocate("homes", "held", 0)).as("who comes back").isEqualTo(source(before, "held"));
             target.isp("acme", "other.example", "all");
-            restore(target, chain, new RestoreRun.Terms(null, true));
+            restore(target, chain, new RestoreRun.Options(null, true));
             assertThat(conflicts)
                     .singleElement()
                     .satisfies(conflict -> assertThat(conflict.getWhat()).isEqualTo("isp acme"));
@@ -107,14 +107,14 @@ class BackupRestoreTest {
             node.release("homes", "left");
 
             BackupChain chain = BackupChain.open(full);
-            RestoreRun.Result result = restore(node, chain, new RestoreRun.Terms("homes", true));
+            RestoreRun.Result result = restore(node, chain, new RestoreRun.Options("homes", true));
             assertThat(result.rows()).isEqualTo(1);
             assertThat(conflicts)
                     .extracting(RestoreConflict::getWhat, RestoreConflict::getSubscriberId, RestoreConflict::getWhy)
                     .containsExactlyInAnyOrder(
                             tuple(first + "/32", "first", "thief has it now"),
                             tuple(left + "/32", "left", "it has ended since"));
-            assertThatThrownBy(() -> restore(node, chain, new RestoreRun.Terms("nowhere", true)))
+            assertThatThrownBy(() -> restore(node, chain, new RestoreRun.Options("nowhere", true)))
                     .hasMessageContaining("no pool nowhere");
         }
     }
@@ -133,7 +133,7 @@ class BackupRestoreTest {
             node.release("homes", "first");
             node.client.deletePool("homes").join();
 
-            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Terms("homes", false));
+            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Options("homes", false));
             assertThat(conflicts).isEmpty();
             assertThat(node.allocate("homes", "first", 0)).isEqualTo(first);
             assertThat(node.whoHad(first).getTenuresList())
@@ -163,7 +163,7 @@ class BackupRestoreTest {
             node.client.deletePool("homes").join();
             node.pool("flats", "100.64.0.0/28");
 
-            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Terms(null, true));
+            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Options(null, true));
             assertThat(result.pools()).isEqualTo(2);
             assertThat(conflicts)
                     .extracting(RestoreConflict::getWhat)
@@ -188,7 +188,7 @@ class BackupRestoreTest {
                     .deleteIsp(DeleteIspRequest.newBuilder().setId("acme").build())
                     .join();
             node.client.catalogue().deleteGroup("all").join();
-            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Terms(null, true, true));
+            RestoreRun.Result result = restore(node, BackupChain.open(full), new RestoreRun.Options(null, true, true));
             assertThat(result.records()).isEqualTo(3);
             assertThat(conflicts).isEmpty();
             assertThat(node.client.catalogue().listGroups().join().getGroupsList())
@@ -220,7 +220,7 @@ class BackupRestoreTest {
         }
         try (OneNodeCluster target = new OneNodeCluster(dir.resolve("target"))) {
             target.pool(lines.setPrefixLength(56));
-            restore(target, BackupChain.open(full), new RestoreRun.Terms(null, true));
+            restore(target, BackupChain.open(full), new RestoreRun.Options(null, true));
             assertThat(conflicts)
                     .extracting(RestoreConflict::getSubscriberId, RestoreConflict::getWhy)
                     .containsExactly(
@@ -247,7 +247,7 @@ class BackupRestoreTest {
         bytes[bytes.length / 2] ^= 1;
         Files.write(meta, bytes);
         BackupChain damaged = BackupChain.open(later);
-        assertThatThrownBy(damaged::verify).isInstanceOf(BackupFailure.class).hasMessageContaining("damaged");
+        assertThatThrownBy(damaged::verify).isInstanceOf(BackupException.class).hasMessageContaining("damaged");
         Files.writeString(full.resolve(Manifest.NAME), " ", StandardOpenOption.APPEND);
         assertThatThrownBy(() -> BackupChain.open(later)).hasMessageContaining("builds on");
     }
@@ -284,7 +284,7 @@ class BackupRestoreTest {
         return new BackupRun(node.stub, target, base, MINUTE, (rows, expected, what) -> {}).run();
     }
 
-    private RestoreRun.Result restore(OneNodeCluster node, BackupChain chain, RestoreRun.Terms terms)
+    private RestoreRun.Result restore(OneNodeCluster node, BackupChain chain, RestoreRun.Options terms)
             throws IOException {
         conflicts.clear();
         return new RestoreRun(node.stub, chain, terms, (rows, expected, what) -> {}, conflicts::add).run();

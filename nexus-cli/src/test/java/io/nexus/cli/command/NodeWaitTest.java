@@ -34,19 +34,19 @@ class NodeWaitTest {
     @Test
     void drainedNode_keepsWhatNobodyElseCanLead_andIsNotWaitedForThere() {
         StatusResponse two = status(2, segment(0, "id-1"), segment(1, "id-1", "id-2"), segment(2, "id-2", "id-1"));
-        assertThat(MembershipWait.kept(two, "id-1")).containsExactly("the meta group");
-        assertThat(MembershipWait.led(two, "id-1"))
+        assertThat(MembershipWait.retainedLeaderships(two, "id-1")).containsExactly("the meta group");
+        assertThat(MembershipWait.transferableLeaderships(two, "id-1"))
                 .as("segment 1 is still to be handed over")
                 .isEqualTo(1);
-        assertThat(MembershipWait.led(two, "id-2")).isEqualTo(1);
+        assertThat(MembershipWait.transferableLeaderships(two, "id-2")).isEqualTo(1);
 
         StatusResponse lone = status(2, segment(0, "id-2"), segment(13, "id-1"));
-        assertThat(MembershipWait.led(lone, "id-1"))
+        assertThat(MembershipWait.transferableLeaderships(lone, "id-1"))
                 .as("a lone pool moves to another node")
                 .isEqualTo(1);
 
         StatusResponse alone = status(1, segment(0, "id-1"), segment(1, "id-1"));
-        assertThat(MembershipWait.kept(alone, "id-1")).containsExactly("the meta group", "segment 1");
-        assertThat(MembershipWait.led(alone, "id-1")).isZero();
+        assertThat(MembershipWait.retainedLeaderships(alone, "id-1")).containsExactly("the meta group", "segment 1");
+        assertThat(MembershipWait.transferableLeaderships(alone, "id-1")).isZero();
     }
 }

@@ -20,7 +20,7 @@ final class ServeCommandTest {
         assertThat(code(new IOException("port 9000 is taken"))).isEqualTo(ExitCode.REFUSED);
         UncheckedIOException readOnly = new UncheckedIOException("cannot lock it", new AccessDeniedException("/data"));
         assertThat(code(readOnly)).isEqualTo(ExitCode.STORAGE);
-        assertThat(ServeCommand.refused(readOnly))
+        assertThat(ServeCommand.startupFailure(readOnly))
                 .hasMessageContaining("cannot lock it")
                 .hasMessageContaining("/data");
     }
@@ -28,10 +28,10 @@ final class ServeCommandTest {
     @Test
     void refused_anythingElse_keepsItsTrace() {
         IllegalStateException bug = new IllegalStateException("a bug");
-        assertThat(ServeCommand.refused(bug)).isSameAs(bug);
+        assertThat(ServeCommand.startupFailure(bug)).isSameAs(bug);
     }
 
     private static ExitCode code(Exception failure) {
-        return ((CommandException) ServeCommand.refused(failure)).code();
+        return ((CommandException) ServeCommand.startupFailure(failure)).code();
     }
 }

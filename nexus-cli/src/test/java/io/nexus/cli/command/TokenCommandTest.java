@@ -19,7 +19,7 @@ class TokenCommandTest {
     }
 
     private static String order(String grpc) {
-        return TokenCommand.Create.fromElsewhere(StatusResponse.newBuilder()
+        return TokenCommand.Create.joinAddress(StatusResponse.newBuilder()
                 .setNodeId("b")
                 .addNodes(NodeStatus.newBuilder().setNodeId("a").setGrpcAddr("n1.example.net:9000"))
                 .addNodes(NodeStatus.newBuilder().setNodeId("b").setGrpcAddr(grpc))

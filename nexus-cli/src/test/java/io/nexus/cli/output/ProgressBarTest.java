@@ -27,7 +27,7 @@ final class ProgressBarTest {
         ProgressBar bar = bar(false, 14);
         for (int row = 1; row <= 14; row++) {
             millis += 70;
-            bar.at(row, "");
+            bar.update(row, "");
         }
         bar.done("20/s");
 
@@ -39,7 +39,7 @@ final class ProgressBarTest {
         ProgressBar bar = bar(false, 250);
         for (int row = 1; row <= 250; row++) {
             millis += 100;
-            bar.at(row, "row " + row);
+            bar.update(row, "row " + row);
         }
         bar.done("10/s");
 
@@ -60,9 +60,9 @@ final class ProgressBarTest {
     @Test
     void onATerminal_oneLineIsRedrawn() {
         ProgressBar bar = bar(true, 10);
-        bar.at(1, "");
-        bar.at(2, "");
-        bar.at(10, "");
+        bar.update(1, "");
+        bar.update(2, "");
+        bar.update(10, "");
         bar.done("");
 
         assertThat(text.toString().split("\r", -1)).hasSize(4);

@@ -58,7 +58,7 @@ final class AddressChangeSystemTest {
         changeClientPorts();
         moveAllNodesAtOnce();
 
-        assertThat(cluster().awaitLevel(TIMEOUT)).as("equal digests").isTrue();
+        assertThat(cluster().awaitConvergence(TIMEOUT)).as("equal digests").isTrue();
         assertThat(ipBySubscriber.values()).doesNotHaveDuplicates();
         try (NexusClient client = client("n3")) {
             ipBySubscriber.forEach((subscriber, ip) -> assertThat(client.lookupBySubscriber(subscriber, ReadAt.OWNER)

@@ -86,7 +86,7 @@ class BackupSystemTest {
 
     /** The copies on each node are complete before it begins; what is given meanwhile may be in it or not. */
     private void backupUnderLoad(NexusClient client, String name, String target, String... more) {
-        assertThat(cluster.awaitLevel(LIMIT)).as("all copies are equal").isTrue();
+        assertThat(cluster.awaitConvergence(LIMIT)).as("all copies are equal").isTrue();
         AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Integer> load = CompletableFuture.supplyAsync(() -> {
             int given = 0;

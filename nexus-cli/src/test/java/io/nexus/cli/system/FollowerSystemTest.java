@@ -62,7 +62,7 @@ class FollowerSystemTest {
         }
         away.start();
         cluster.awaitReady(away, LIMIT);
-        assertThat(cluster.awaitLevel(LIMIT)).as("all copies are equal").isTrue();
+        assertThat(cluster.awaitConvergence(LIMIT)).as("all copies are equal").isTrue();
         for (int i = 0; i < 300; i++) {
             assertThat(lookup(away, i, "").getAllocationsList())
                     .as("subscriber %d on the node that was away", i)

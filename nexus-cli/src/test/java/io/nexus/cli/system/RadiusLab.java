@@ -88,7 +88,7 @@ final class RadiusLab implements AutoCloseable {
     }
 
     void awaitReplicas() {
-        assertThat(cluster.awaitLevel(Duration.ofMinutes(1)))
+        assertThat(cluster.awaitConvergence(Duration.ofMinutes(1)))
                 .as("equal digests")
                 .isTrue();
     }

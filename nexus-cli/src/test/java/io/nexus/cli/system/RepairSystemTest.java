@@ -58,7 +58,7 @@ class RepairSystemTest {
                 .atMost(LIMIT)
                 .until(() -> counter(victim, "nexus_clset_catchup_bytes_total") > 0);
         allocate(SUBSCRIBERS);
-        assertThat(cluster.awaitLevel(LIMIT)).as("all copies are equal").isTrue();
+        assertThat(cluster.awaitConvergence(LIMIT)).as("all copies are equal").isTrue();
         assertEverySubscriberIsKnownTo(victim);
     }
 
@@ -86,7 +86,9 @@ class RepairSystemTest {
             for (int i = 0; i < SUBSCRIBERS; i++) {
                 allocate(client, i);
             }
-            assertThat(cluster.awaitLevel(LIMIT)).as("all copies are equal").isTrue();
+            assertThat(cluster.awaitConvergence(LIMIT))
+                    .as("all copies are equal")
+                    .isTrue();
             return pool;
         }
     }

@@ -94,7 +94,7 @@ class UpgradeSystemTest {
             assertReleasedBuildRefuses("n3", load);
         }
 
-        assertThat(current.awaitLevel(READY)).as("equal digests").isTrue();
+        assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
         for (NodeProcess node : current.nodes()) {
             load.verifyOn(node.grpcAddress());
             assertThat(LocalCluster.status(node).getWarningsList()).noneMatch(warning -> warning.contains("upgrade"));
@@ -151,8 +151,8 @@ class UpgradeSystemTest {
     }
 
     private void assertEqualDigests(LedgerLoad load) {
-        load.whilePaused(
-                () -> assertThat(current.awaitLevel(READY)).as("equal digests").isTrue());
+        load.whilePaused(() ->
+                assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue());
     }
 
     private void assertReleasedBuildRefuses(String name, LedgerLoad load) {

@@ -45,8 +45,8 @@ final class CsvIdentifiersTest {
                 .setCircuitId(text)
                 .build();
         StringWriter file = new StringWriter();
-        Export export = new Export(new PrintWriter(file), Export.Format.csv);
-        export.head(Export.Kind.ALLOCATION);
+        ExportWriter export = new ExportWriter(new PrintWriter(file), ExportWriter.Format.csv);
+        export.header(ExportWriter.Kind.ALLOCATION);
         export.allocation(allocation);
 
         Csv csv = new Csv(new BufferedReader(new StringReader(file.toString())));
@@ -81,6 +81,6 @@ final class CsvIdentifiersTest {
         ImportFile file = new ImportFile(new ImportFile.Settings(Map.of(), "p", false, false, null), Map.of("p", POOL));
         file.read(new BufferedReader(new StringReader(text)));
         assertThat(file.problems()).isEmpty();
-        return file.rows().get(0).wanted();
+        return file.rows().get(0).allocation();
     }
 }

@@ -80,11 +80,11 @@ class ImportFileTest {
         return file;
     }
 
-    private static String export(Export.Format format, List<PoolSpec> pools, List<Allocation> allocations) {
+    private static String export(ExportWriter.Format format, List<PoolSpec> pools, List<Allocation> allocations) {
         StringWriter text = new StringWriter();
         try (PrintWriter out = new PrintWriter(text)) {
-            Export export = new Export(out, format);
-            export.head(allocations.isEmpty() ? Export.Kind.POOL : Export.Kind.ALLOCATION);
+            ExportWriter export = new ExportWriter(out, format);
+            export.header(allocations.isEmpty() ? ExportWriter.Kind.POOL : ExportWriter.Kind.ALLOCATION);
             pools.forEach(export::pool);
             allocations.forEach(export::allocation);
         }
@@ -97,13 +97,13 @@ class ImportFileTest {
                 .clearPrefixLength()
                 .clearGeneration()
                 .build();
-        assertThat(row.wanted()).isEqualTo(expected);
+        assertThat(row.allocation()).isEqualTo(expected);
         assertThat(row.address()).isEqualTo(exported.getIp() + "/" + exported.getPrefixLength());
     }
 
     @Test
     void export_isReadBackAsTheSame() throws IOException {
-        ImportFile file = read(export(Export.Format.jsonl, List.of(V4, V6), List.of(LEASE, PREFIX)), Map.of());
+        ImportFile file = read(export(ExportWriter.Format.jsonl, List.of(V4, V6), List.of(LEASE, PREFIX)), Map.of());
 
         assertThat(file.problems()).isEmpty();
         assertThat(file.pools()).containsOnly(Map.entry("v4", V4), Map.entry("v6", V6));
@@ -113,9 +113,9 @@ class ImportFileTest {
 
     @Test
     void csv_isReadBackAsTheSame() throws IOException {
-        ImportFile pools = read(export(Export.Format.csv, List.of(V4, V6), List.of()), Map.of());
+        ImportFile pools = read(export(ExportWriter.Format.csv, List.of(V4, V6), List.of()), Map.of());
         ImportFile rows =
-                read(export(Export.Format.csv, List.of(), List.of(LEASE, PREFIX)), Map.of("v4", V4, "v6", V6));
+                read(export(ExportWriter.Format.csv, List.of(), List.of(LEASE, PREFIX)), Map.of("v4", V4, "v6", V6));
 
         assertThat(pools.pools()).containsOnly(Map.entry("v4", V4), Map.entry("v6", V6));
         assertThat(rows.problems()).isEmpty();
@@ -124,8 +124,8 @@ class ImportFileTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Export.Format.class)
-    void nothing_isReadAsNothing(Export.Format format) throws IOException {
+    @EnumSource(ExportWriter.Format.class)
+    void nothing_isReadAsNothing(ExportWriter.Format format) throws IOException {
         assertThat(read(export(format, List.of(), List.of()), Map.of()).rows()).isEmpty();
         assertThat(read("", Map.of()).problems()).isEmpty();
     }
@@ -143,10 +143,10 @@ class ImportFileTest {
         assertThat(file.problems()).isEmpty();
         assertThat(file.skipped()).isEqualTo(1);
         assertThat(file.rows()).extracting(ImportRow::line).containsExactly(2L, 5L);
-        assertThat(file.rows().get(0).wanted().getGatewayId()).isEqualTo("192.0.2.1");
-        assertThat(file.rows().get(0).wanted().getExpiresAt()).isEqualTo(1_893_456_000);
+        assertThat(file.rows().get(0).allocation().getGatewayId()).isEqualTo("192.0.2.1");
+        assertThat(file.rows().get(0).allocation().getExpiresAt()).isEqualTo(1_893_456_000);
         assertThat(mapped.rows())
-                .extracting(row -> row.wanted().getSubscriberId())
+                .extracting(row -> row.allocation().getSubscriberId())
                 .containsExactly("walter");
     }
 
@@ -175,15 +175,15 @@ class ImportFileTest {
         assertThat(file.skipped()).isEqualTo(2);
         assertThat(file.rows())
                 .extracting(
-                        row -> row.wanted().getSubscriberId(),
-                        row -> row.wanted().getExpiresAt())
+                        row -> row.allocation().getSubscriberId(),
+                        row -> row.allocation().getExpiresAt())
                 .containsExactly(
                         tuple("walter", walter.getEpochSecond()),
                         tuple("office", 0L),
                         tuple("jane", jane.getEpochSecond()),
                         tuple("night", night.getEpochSecond()),
                         tuple("zoned", Instant.parse("2027-01-01T10:00:00Z").getEpochSecond()));
-        assertThat(file.rows().get(1).wanted().getAllocType()).isEqualTo(AllocType.ALLOC_TYPE_PERMANENT);
+        assertThat(file.rows().get(1).allocation().getAllocType()).isEqualTo(AllocType.ALLOC_TYPE_PERMANENT);
     }
 
     /** FreeRADIUS leaves a free address the name of its last user. */
@@ -220,7 +220,7 @@ class ImportFileTest {
 
         assertThat(file.problems()).isEmpty();
         assertThat(file.rows())
-                .extracting(row -> row.wanted().getSubscriberId())
+                .extracting(row -> row.allocation().getSubscriberId())
                 .containsExactly("aa:bb:cc:dd:ee:01");
     }
 

@@ -203,7 +203,7 @@ class ImportTest {
         ReservationPlan plan = file.reservations();
         plan.apply(client);
 
-        assertThat(plan.fresh()).isEqualTo(1);
+        assertThat(plan.newCount()).isEqualTo(1);
         assertThat(plan.conflicts()).singleElement().asString().contains("line 2", "10.1.0.200");
     }
 }

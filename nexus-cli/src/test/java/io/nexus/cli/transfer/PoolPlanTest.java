@@ -28,7 +28,7 @@ class PoolPlanTest {
         assertThat(plan(asked.setCidr("10.0.0.0/24"), THERE).unchanged()).isEqualTo(1);
         assertThat(plan(asked.setCidr("10.0.0.0/25"), THERE).conflicts()).hasSize(1);
         assertThat(plan(THERE.toBuilder().setHoldSeconds(1), THERE).conflicts()).hasSize(1);
-        assertThat(plan(asked.setId("new"), THERE).fresh()).isEqualTo(1);
+        assertThat(plan(asked.setId("new"), THERE).newCount()).isEqualTo(1);
     }
 
     @Test
@@ -36,11 +36,11 @@ class PoolPlanTest {
         PoolSpec draining = THERE.toBuilder().setDraining(true).build();
         PoolPlan plan = plan(draining.toBuilder(), THERE);
         assertThat(plan.conflicts()).singleElement().asString().contains("Pool p", "--drain");
-        assertThat(plan.drained()).isZero();
+        assertThat(plan.drainCount()).isZero();
 
         PoolPlan asked = new PoolPlan(List.of(draining), Map.of("p", THERE), true);
         assertThat(asked.conflicts()).isEmpty();
-        assertThat(asked.drained()).isEqualTo(1);
+        assertThat(asked.drainCount()).isEqualTo(1);
         assertThat(plan(draining.toBuilder(), draining).unchanged()).isEqualTo(1);
     }
 }

@@ -52,22 +52,22 @@ class ReservationPlanTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Export.Format.class)
-    void export_isReadBackAsTheSame_andFoundUnchanged(Export.Format format) throws IOException {
+    @EnumSource(ExportWriter.Format.class)
+    void export_isReadBackAsTheSame_andFoundUnchanged(ExportWriter.Format format) throws IOException {
         StringWriter text = new StringWriter();
         try (PrintWriter out = new PrintWriter(text)) {
-            Export export = new Export(out, format);
-            export.head(Export.Kind.RESERVATION);
+            ExportWriter export = new ExportWriter(out, format);
+            export.header(ExportWriter.Kind.RESERVATION);
             EACH_KIND.forEach(row -> export.reservation("p", row));
         }
         ImportFile file = read(text.toString());
         assertThat(file.problems()).isEmpty();
 
         ReservationPlan plan = file.reservations();
-        assertThat(plan.fresh()).isEqualTo(3);
+        assertThat(plan.newCount()).isEqualTo(3);
         plan.compare(EACH_KIND.stream().map(row -> ReservedRow.of("p", row)).toList());
         assertThat(plan.unchanged()).isEqualTo(3);
-        assertThat(plan.fresh()).isZero();
+        assertThat(plan.newCount()).isZero();
         assertThat(plan.conflicts()).isEmpty();
     }
 
@@ -76,7 +76,7 @@ class ReservationPlanTest {
         ReservationPlan plan = read("ip,hwaddr\n10.0.0.5,02:00:00:00:00:08\n10.0.0.9,02:00:00:00:00:09\n")
                 .reservations();
         plan.compare(EACH_KIND.stream().map(row -> ReservedRow.of("p", row)).toList());
-        assertThat(plan.fresh()).isEqualTo(1);
+        assertThat(plan.newCount()).isEqualTo(1);
         assertThat(plan.conflicts()).singleElement().asString().contains("line 2", "10.0.0.5", "subscriber vip");
     }
 
@@ -85,7 +85,7 @@ class ReservationPlanTest {
         ReservationPlan plan = read("ip,subscriber_id\n10.0.0.9,vip\n10.0.0.10,b\n10.0.0.11,b\n10.0.0.10,b\n")
                 .reservations();
         plan.compare(EACH_KIND.stream().map(row -> ReservedRow.of("p", row)).toList());
-        assertThat(plan.fresh()).isEqualTo(1);
+        assertThat(plan.newCount()).isEqualTo(1);
         assertThat(plan.unchanged()).isEqualTo(1);
         assertThat(plan.conflicts())
                 .satisfiesExactly(
@@ -105,6 +105,6 @@ class ReservationPlanTest {
         assertThat(file.problems())
                 .extracting(problem -> problem.line() + " " + problem.column())
                 .containsExactly("2 subscriber_id", "3 subscriber_id", "4 ip", "5 mac", "7 subscriber_id");
-        assertThat(file.reservations().fresh()).isEqualTo(1);
+        assertThat(file.reservations().newCount()).isEqualTo(1);
     }
 }

@@ -94,12 +94,12 @@ public final class AllocateCommand implements Callable<Integer> {
             server.show(response);
         } else {
             server.show(Texts.allocations(List.of(response.getAllocation())));
-            server.print((response.getCreated() ? given() : "already allocated") + ", token " + response.getToken());
+            server.print((response.getCreated() ? outcome() : "already allocated") + ", token " + response.getToken());
         }
         return 0;
     }
 
-    private String given() {
+    private String outcome() {
         return offer ? "offered" : "allocated";
     }
 }

@@ -12,7 +12,7 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.transfer.AllocationPages;
-import io.nexus.cli.transfer.Export;
+import io.nexus.cli.transfer.ExportWriter;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -43,7 +43,7 @@ public final class AllocationsCommand implements Callable<Integer> {
     }
 
     /** The default limit for a table, which is held in memory to align its columns. */
-    private static final int TABLE_ROWS = 1_000;
+    private static final int DEFAULT_TABLE_ROWS = 1_000;
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
@@ -63,7 +63,7 @@ public final class AllocationsCommand implements Callable<Integer> {
     @Option(
             names = "--expiring",
             paramLabel = "TIME",
-            converter = Seconds.class,
+            converter = DurationConverter.class,
             description = "List only leases that expire within this time, such as 90s, 30m, 12h or 7d.")
     long expiringSeconds;
 
@@ -84,7 +84,7 @@ public final class AllocationsCommand implements Callable<Integer> {
     @Mixin
     FreshnessOptions freshness = new FreshnessOptions();
 
-    static final class Seconds implements ITypeConverter<Long> {
+    static final class DurationConverter implements ITypeConverter<Long> {
         private static final Pattern TEXT = Pattern.compile("([0-9]{1,9})([smhd]?)");
 
         @Override
@@ -116,11 +116,11 @@ public final class AllocationsCommand implements Callable<Integer> {
             AllocationPages pages = new AllocationPages(client);
             switch (output) {
                 case table -> table(client, pages, filter);
-                case json -> pages.each(filter, limit, row -> cluster.out().println(JsonOutput.line(row)));
+                case json -> pages.forEach(filter, limit, row -> cluster.out().println(JsonOutput.line(row)));
                 case csv -> {
-                    Export export = new Export(cluster.out(), Export.Format.csv);
-                    export.head(Export.Kind.ALLOCATION);
-                    pages.each(filter, limit, export::allocation);
+                    ExportWriter export = new ExportWriter(cluster.out(), ExportWriter.Format.csv);
+                    export.header(ExportWriter.Kind.ALLOCATION);
+                    pages.forEach(filter, limit, export::allocation);
                 }
             }
         }
@@ -129,15 +129,15 @@ public final class AllocationsCommand implements Callable<Integer> {
     }
 
     private void table(NexusClient client, AllocationPages pages, ListAllocationsRequest filter) {
-        long max = limit == 0 ? TABLE_ROWS : limit;
+        long max = limit == 0 ? DEFAULT_TABLE_ROWS : limit;
         Table table = new Table("ADDRESS", "SUBSCRIBER", "POOL", "TYPE", "GATEWAY", "CIRCUIT", "EXPIRES");
         int[] rows = {0};
-        ListAllocationsResponse last = pages.each(filter, max, row -> {
+        ListAllocationsResponse last = pages.forEach(filter, max, row -> {
             rows[0]++;
             add(table, row);
         });
         cluster.show(table);
-        cluster.print(Texts.freshness(NodeNames.ask(client).of(last.getAnsweredBy()), last.getAsOfList()));
+        cluster.print(Texts.freshness(NodeNames.fetch(client).of(last.getAnsweredBy()), last.getAsOfList()));
         if (rows[0] == max && !last.getNextPageToken().isEmpty()) {
             cluster.print("The list stops after " + Plurals.count(max, "allocation")
                     + ". Raise --limit, or list all with --output csv.");

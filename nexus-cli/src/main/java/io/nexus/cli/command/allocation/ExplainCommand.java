@@ -4,7 +4,7 @@ import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.Outlook;
 import io.nexus.api.v1.UnitView;
-import io.nexus.cli.command.option.Iaid;
+import io.nexus.cli.command.option.IaidConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.ExitCode;
@@ -50,10 +50,10 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     @Nullable
-    Wish wish;
+    DryRunOptions dryRun;
 
     /** The options that describe the allocate request of a dry run. */
-    static final class Wish {
+    static final class DryRunOptions {
         @Option(
                 names = {"-p", "--pool"},
                 required = true,
@@ -79,11 +79,11 @@ public final class ExplainCommand implements Callable<Integer> {
         @Option(
                 names = "--iaid",
                 paramLabel = "N",
-                converter = Iaid.class,
+                converter = IaidConverter.class,
                 description = "DHCPv6 identity association id.")
         int iaid;
 
-        ExplainRequest of(String subscriber) {
+        ExplainRequest toRequest(String subscriber) {
             return ExplainRequest.newBuilder()
                     .setSubscriberId(subscriber)
                     .setPoolId(pool)
@@ -98,14 +98,14 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return wish == null ? explain() : foresee(wish.of(subject));
+        return dryRun == null ? explain() : explainDryRun(dryRun.toRequest(subject));
     }
 
     private Integer explain() {
         boolean isAddress = !bySubscriber && LookupCommand.looksLikeAddress(subject);
         ExplainRequest.Builder request = ExplainRequest.newBuilder().setSpace(space);
-        ExplainRequest question = (isAddress ? request.setIp(subject) : request.setSubscriberId(subject)).build();
-        ExplainResponse response = server.call(client -> client.explain(question));
+        ExplainRequest query = (isAddress ? request.setIp(subject) : request.setSubscriberId(subject)).build();
+        ExplainResponse response = server.call(client -> client.explain(query));
         if (server.json()) {
             server.show(response);
         } else if (response.getUnitsCount() == 0) {
@@ -122,19 +122,19 @@ public final class ExplainCommand implements Callable<Integer> {
         return response.getUnitsCount() == 0 ? ExitCode.NOT_FOUND.code() : ExitCode.OK.code();
     }
 
-    private Integer foresee(ExplainRequest question) {
-        ExplainResponse response = server.call(client -> client.explain(question));
+    private Integer explainDryRun(ExplainRequest query) {
+        ExplainResponse response = server.call(client -> client.explain(query));
         if (server.json()) {
             server.show(response);
         } else {
             Table table = new Table("POOL", "WOULD GET", "WHY", "NEXT");
-            for (Outlook outlook : response.getOutlooksList()) {
-                String given = outlook.getIp() + "/" + outlook.getPrefixLength();
+            for (Outlook result : response.getOutlooksList()) {
+                String address = result.getIp() + "/" + result.getPrefixLength();
                 table.row(
-                        outlook.getPoolId(),
-                        outlook.getGranted() ? given : "nothing",
-                        outlook.getWhy(),
-                        outlook.getNext().isEmpty() ? "-" : outlook.getNext());
+                        result.getPoolId(),
+                        result.getGranted() ? address : "nothing",
+                        result.getWhy(),
+                        result.getNext().isEmpty() ? "-" : result.getNext());
             }
             server.show(table);
         }

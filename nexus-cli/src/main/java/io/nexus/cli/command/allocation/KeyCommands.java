@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 /** Implements {@code nexus get} and {@code nexus list}, which read a node's key space. */
 public final class KeyCommands {
-    private static final int PAGE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
 
     private KeyCommands() {}
 
@@ -83,7 +83,7 @@ public final class KeyCommands {
                 names = "--limit",
                 paramLabel = "N",
                 description = "Maximum number of entries. Default: ${DEFAULT-VALUE}.")
-        int limit = PAGE;
+        int limit = PAGE_SIZE;
 
         @Override
         public Integer call() {
@@ -113,7 +113,7 @@ public final class KeyCommands {
         private ListKeysResponse page(String token, int size) {
             return server.call(client -> client.listKeys(ListKeysRequest.newBuilder()
                     .setPrefix(path)
-                    .setPageSize(Math.max(1, Math.min(PAGE, size)))
+                    .setPageSize(Math.max(1, Math.min(PAGE_SIZE, size)))
                     .setPageToken(token)
                     .build()));
         }

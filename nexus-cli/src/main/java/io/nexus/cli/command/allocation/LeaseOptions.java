@@ -1,6 +1,6 @@
 package io.nexus.cli.command.allocation;
 
-import io.nexus.cli.command.option.Iaid;
+import io.nexus.cli.command.option.IaidConverter;
 import picocli.CommandLine.Option;
 
 /** The options that {@code allocate}, {@code confirm} and {@code renew} share. */
@@ -11,7 +11,11 @@ final class LeaseOptions {
     @Option(names = "--duid", paramLabel = "HEX", description = "DHCPv6 client id (DUID).")
     String duid = "";
 
-    @Option(names = "--iaid", paramLabel = "N", converter = Iaid.class, description = "DHCPv6 identity association id.")
+    @Option(
+            names = "--iaid",
+            paramLabel = "N",
+            converter = IaidConverter.class,
+            description = "DHCPv6 identity association id.")
     int iaid;
 
     @Option(names = "--gateway", paramLabel = "ID", description = "BNG id, stored with the allocation.")

@@ -5,8 +5,8 @@ import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
-import io.nexus.cli.command.option.Iaid;
-import io.nexus.cli.command.option.NonEmptyText;
+import io.nexus.cli.command.option.IaidConverter;
+import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
@@ -43,14 +43,14 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "SUBSCRIBER",
-            converter = NonEmptyText.class,
+            converter = NonEmptyConverter.class,
             description = "Subscriber id.")
     String subscriber = "";
 
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
-            converter = NonEmptyText.class,
+            converter = NonEmptyConverter.class,
             description = "Id of a pool or pool group.")
     String pool = "";
 
@@ -63,32 +63,36 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Option(
             names = "--gateway",
             paramLabel = "GATEWAY",
-            converter = NonEmptyText.class,
+            converter = NonEmptyConverter.class,
             description = "Release all allocations of this BNG in --pool.")
     String gateway = "";
 
     @Option(
             names = "--all-of-gateway",
             paramLabel = "GATEWAY",
-            converter = NonEmptyText.class,
+            converter = NonEmptyConverter.class,
             description = "Release all allocations of this BNG in all pools.")
     String allOfGateway = "";
 
     @Option(
             names = "--ip",
             paramLabel = "ADDRESS",
-            converter = NonEmptyText.class,
+            converter = NonEmptyConverter.class,
             description = "Release only this address or prefix.")
     String ip = "";
 
     @Option(
             names = "--duid",
             paramLabel = "HEX",
-            converter = NonEmptyText.class,
+            converter = NonEmptyConverter.class,
             description = "DHCPv6 client id (DUID).")
     String duid = "";
 
-    @Option(names = "--iaid", paramLabel = "N", converter = Iaid.class, description = "DHCPv6 identity association id.")
+    @Option(
+            names = "--iaid",
+            paramLabel = "N",
+            converter = IaidConverter.class,
+            description = "DHCPv6 identity association id.")
     int iaid;
 
     @Option(
@@ -108,18 +112,18 @@ public final class ReleaseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String through = gateway.isEmpty() ? allOfGateway : gateway;
-        boolean isOfGateway = !through.isEmpty();
-        if (isOfGateway == !subscriber.isEmpty() || (!gateway.isEmpty() && !allOfGateway.isEmpty())) {
+        String bngId = gateway.isEmpty() ? allOfGateway : gateway;
+        boolean selectsBng = !bngId.isEmpty();
+        if (selectsBng == !subscriber.isEmpty() || (!gateway.isEmpty() && !allOfGateway.isEmpty())) {
             throw new CommandException(
                     ExitCode.USAGE, "Name exactly one of a subscriber, --gateway and --all-of-gateway.");
         }
-        boolean isOfOne = decline || !(ip + duid).isEmpty() || iaid != 0 || generation != 0;
-        if (all && (isOfGateway || isOfOne)) {
+        boolean selectsOneAllocation = decline || !(ip + duid).isEmpty() || iaid != 0 || generation != 0;
+        if (all && (selectsBng || selectsOneAllocation)) {
             throw new CommandException(
                     ExitCode.USAGE, "--all can be combined only with a subscriber, --pool and --request-id.");
         }
-        if (isOfGateway && isOfOne) {
+        if (selectsBng && selectsOneAllocation) {
             throw new CommandException(
                     ExitCode.USAGE,
                     "--ip, --duid, --iaid, --generation and --decline apply only to a subscriber. A BNG's"
@@ -129,12 +133,12 @@ public final class ReleaseCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE, "Name a pool with --pool, or select all pools with --all or --all-of-gateway.");
         }
-        return isOfGateway ? releaseGateway(through) : releaseSubscriber();
+        return selectsBng ? releaseGateway(bngId) : releaseSubscriber();
     }
 
-    private int releaseGateway(String through) {
+    private int releaseGateway(String bngId) {
         ReleaseGatewayRequest request = ReleaseGatewayRequest.newBuilder()
-                .setGatewayId(through)
+                .setGatewayId(bngId)
                 .setPoolId(pool)
                 .setRequestId(requestId.id)
                 .build();
@@ -145,10 +149,11 @@ public final class ReleaseCommand implements Callable<Integer> {
         }
         if (response.getPoolsCount() > 0) {
             Table table = new Table("POOL", "RELEASED", "TOKEN");
-            response.getPoolsList().forEach(one -> table.row(one.getPoolId(), one.getReleased(), one.getToken()));
+            response.getPoolsList()
+                    .forEach(result -> table.row(result.getPoolId(), result.getReleased(), result.getToken()));
             server.show(table);
         }
-        server.print("Released " + Plurals.count(response.getReleased(), "allocation") + " of BNG " + through + ".");
+        server.print("Released " + Plurals.count(response.getReleased(), "allocation") + " of BNG " + bngId + ".");
         return 0;
     }
 

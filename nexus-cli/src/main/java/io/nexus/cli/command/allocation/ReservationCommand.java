@@ -7,7 +7,7 @@ import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.ReserveResponse;
 import io.nexus.api.v1.UnreserveRequest;
 import io.nexus.cli.command.option.FreshnessOptions;
-import io.nexus.cli.command.option.Iaid;
+import io.nexus.cli.command.option.IaidConverter;
 import io.nexus.cli.command.option.RequestIdOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.output.Table;
@@ -60,7 +60,7 @@ public final class ReservationCommand {
         @Option(
                 names = "--iaid",
                 paramLabel = "N",
-                converter = Iaid.class,
+                converter = IaidConverter.class,
                 description = "DHCPv6 identity association id, with --duid.")
         int iaid;
 
@@ -145,7 +145,7 @@ public final class ReservationCommand {
         @Override
         public Integer call() {
             ReserveResponse response = server.call(client -> client.reservations()
-                    .unreserve(requestId.on(UnreserveRequest.newBuilder()
+                    .unreserve(requestId.applyTo(UnreserveRequest.newBuilder()
                             .setPoolId(pool)
                             .setIp(ip)
                             .build())));

@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
         footer = {"  nexus watch --pool homes --changes-only", "  nexus watch --prefix /nexus/subscribers --output json"
         })
 public final class WatchCommand implements Callable<Integer> {
-    private static final long PAUSE_NANOS = 1_000_000_000L;
+    private static final long RETRY_DELAY_NANOS = 1_000_000_000L;
 
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -77,13 +77,13 @@ public final class WatchCommand implements Callable<Integer> {
     @Option(names = "--count", paramLabel = "N", description = "Exit after this number of lines. Default: no limit.")
     long count = Long.MAX_VALUE;
 
-    private String token = "";
+    private String resumeToken = "";
     private long printed;
     private int failures;
 
     @Override
     public Integer call() {
-        token = since;
+        resumeToken = since;
         int node = 0;
         while (printed < count) {
             String address = server.servers.get(node++ % server.servers.size());
@@ -104,7 +104,7 @@ public final class WatchCommand implements Callable<Integer> {
                 .addAllPools(pools)
                 .addAllSubscribers(subscribers)
                 .addAllPrefixes(prefixes)
-                .setResumeToken(token)
+                .setResumeToken(resumeToken)
                 .setSnapshot(!changesOnly)
                 .build();
         Iterator<WatchResponse> events =
@@ -112,7 +112,7 @@ public final class WatchCommand implements Callable<Integer> {
         while (printed < count && events.hasNext()) {
             WatchResponse event = events.next();
             failures = 0;
-            token = event.getResumeToken().isEmpty() ? token : event.getResumeToken();
+            resumeToken = event.getResumeToken().isEmpty() ? resumeToken : event.getResumeToken();
             if (event.hasResync()) {
                 resync(event.getResync());
             }
@@ -123,49 +123,51 @@ public final class WatchCommand implements Callable<Integer> {
     /** Drops the resume token, unless this node is merely behind it: another node can still use the token then. */
     private void resync(Resync resync) {
         if (resync.getReason() != Resync.Reason.NODE_BEHIND) {
-            token = "";
+            resumeToken = "";
         }
     }
 
     private void pauseOrFail(StatusRuntimeException failure) {
         Status status = failure.getStatus();
         failures++;
-        boolean passes = status.getCode() == Status.Code.UNAVAILABLE;
-        if (!passes || failures > 2 * server.servers.size() + server.timeoutSeconds) {
+        boolean isTransient = status.getCode() == Status.Code.UNAVAILABLE;
+        if (!isTransient || failures > 2 * server.servers.size() + server.timeoutSeconds) {
             ExitCode code = status.getCode() == Status.Code.INVALID_ARGUMENT
                     ? ExitCode.USAGE
-                    : passes ? ExitCode.UNAVAILABLE : ExitCode.FAILED;
-            String said = status.getDescription();
+                    : isTransient ? ExitCode.UNAVAILABLE : ExitCode.FAILED;
+            String description = status.getDescription();
             throw new CommandException(
                     code,
-                    (said == null ? status.getCode().name() : said)
-                            + (token.isEmpty() ? "" : System.lineSeparator() + "To resume, add --since " + token));
+                    (description == null ? status.getCode().name() : description)
+                            + (resumeToken.isEmpty()
+                                    ? ""
+                                    : System.lineSeparator() + "To resume, add --since " + resumeToken));
         }
         if (failures % server.servers.size() == 0) {
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(RETRY_DELAY_NANOS);
         }
     }
 
     private void print(WatchResponse event) {
         if (server.json()) {
             if (!event.hasProgress() || count == Long.MAX_VALUE) {
-                line(JsonOutput.line(event));
+                printLine(JsonOutput.line(event));
             }
             return;
         }
-        event.getSnapshot().getEntriesList().forEach(entry -> line("HAVE    " + text(entry)));
+        event.getSnapshot().getEntriesList().forEach(entry -> printLine("HAVE    " + text(entry)));
         for (Change change : event.getChanges().getChangesList()) {
-            line(text(change));
+            printLine(text(change));
         }
         if (event.hasSnapshotEnd()) {
-            line("LIVE    changes follow as they happen");
+            printLine("LIVE    changes follow as they happen");
         } else if (event.hasResync()) {
-            line("RESYNC  " + event.getResync().getReason() + ": "
+            printLine("RESYNC  " + event.getResync().getReason() + ": "
                     + event.getResync().getMessage());
         }
     }
 
-    private void line(String text) {
+    private void printLine(String text) {
         if (printed < count) {
             printed++;
             server.print(text);
@@ -174,14 +176,14 @@ public final class WatchCommand implements Callable<Integer> {
 
     private static String text(Change change) {
         if (change.getType() == Change.Type.DELETE) {
-            return "DELETE  " + change.getEntry().getKey() + was(change);
+            return "DELETE  " + change.getEntry().getKey() + previousHolder(change);
         }
         if (change.getEntry().hasThreshold()) {
             boolean isUp = change.getEntry().getThreshold().getCrossed()
                     > change.getPrevious().getThreshold().getCrossed();
             return (isUp ? "UP      " : "DOWN    ") + text(change.getEntry());
         }
-        return "PUT     " + text(change.getEntry()) + was(change);
+        return "PUT     " + text(change.getEntry()) + previousHolder(change);
     }
 
     private static String conflicts(KeyValue entry) {
@@ -194,7 +196,7 @@ public final class WatchCommand implements Callable<Integer> {
         return party.getSubscriberId() + " (session " + party.getSessionId() + " at " + party.getBng() + ")";
     }
 
-    private static String was(Change change) {
+    private static String previousHolder(Change change) {
         return change.getPrevious().hasAllocation()
                 ? "  was " + change.getPrevious().getAllocation().getSubscriberId()
                 : "";

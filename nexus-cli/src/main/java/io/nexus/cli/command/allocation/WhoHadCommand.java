@@ -46,15 +46,19 @@ public final class WhoHadCommand implements Callable<Integer> {
     @Parameters(paramLabel = "ADDRESS", description = "IPv4 or IPv6 address, or prefix.")
     String address = "";
 
-    @Option(names = "--at", paramLabel = "TIME", converter = Time.class, description = "Point in time.")
+    @Option(names = "--at", paramLabel = "TIME", converter = TimeConverter.class, description = "Point in time.")
     @Nullable
     Instant at;
 
-    @Option(names = "--from", paramLabel = "TIME", converter = Time.class, description = "Start of the period.")
+    @Option(
+            names = "--from",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "Start of the period.")
     @Nullable
     Instant from;
 
-    @Option(names = "--to", paramLabel = "TIME", converter = Time.class, description = "End of the period.")
+    @Option(names = "--to", paramLabel = "TIME", converter = TimeConverter.class, description = "End of the period.")
     @Nullable
     Instant to;
 
@@ -70,7 +74,7 @@ public final class WhoHadCommand implements Callable<Integer> {
     @Mixin
     FreshnessOptions freshness = new FreshnessOptions();
 
-    static final class Time implements ITypeConverter<Instant> {
+    static final class TimeConverter implements ITypeConverter<Instant> {
         @Override
         public Instant convert(String value) {
             try {
@@ -92,44 +96,44 @@ public final class WhoHadCommand implements Callable<Integer> {
                 .setToMs(end)
                 .setConsistency(freshness.consistency())
                 .build()));
-        boolean isForgotten = (at != null || from != null) && first < response.getKnownFromMs();
+        boolean predatesHistory = (at != null || from != null) && first < response.getKnownFromMs();
         if (reservationsCsv || csv) {
             HistoryTable rows = reservationsCsv ? HistoryTable.reservations(response) : HistoryTable.holders(response);
             rows.lines().forEach(server::print);
-            notes(response, isForgotten).forEach(server.err()::println);
+            notes(response, predatesHistory).forEach(server.err()::println);
             server.err().flush();
         } else if (server.json()) {
             server.show(response);
         } else {
-            print(response, isForgotten);
+            print(response, predatesHistory);
         }
         int found = reservationsCsv ? response.getReservationsCount() : response.getTenuresCount();
-        return found == 0 && !isForgotten ? ExitCode.NOT_FOUND.code() : ExitCode.OK.code();
+        return found == 0 && !predatesHistory ? ExitCode.NOT_FOUND.code() : ExitCode.OK.code();
     }
 
-    private void print(WhoHadResponse response, boolean isForgotten) {
+    private void print(WhoHadResponse response, boolean predatesHistory) {
         if (response.getTenuresCount() > 0) {
             server.show(table(response));
-        } else if (!isForgotten) {
+        } else if (!predatesHistory) {
             server.print("This node has no record of a holder of " + address + " at that time.");
         }
         if (response.getReservationsCount() > 0) {
             server.print("Reservations (a reservation does not mean that the address was in use):");
-            server.show(reserved(response));
+            server.show(reservationTable(response));
         }
-        notes(response, isForgotten).forEach(server::print);
+        notes(response, predatesHistory).forEach(server::print);
     }
 
     /**
      * Returns the caveats that a reader needs before acting on the result: staleness, truncation and expired history.
      */
-    private List<String> notes(WhoHadResponse response, boolean isForgotten) {
+    private List<String> notes(WhoHadResponse response, boolean predatesHistory) {
         List<String> notes = new ArrayList<>();
         notes.add(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
         if (response.getTruncated()) {
             notes.add("The result is truncated. Query a shorter period.");
         }
-        if (isForgotten) {
+        if (predatesHistory) {
             notes.add("History before " + time(response.getKnownFromMs())
                     + " is not retained (see the pool's --history), so earlier holders are not known.");
         }
@@ -138,21 +142,21 @@ public final class WhoHadCommand implements Callable<Integer> {
 
     private static Table table(WhoHadResponse response) {
         Table table = new Table("FROM", "TO", "SUBSCRIBER", "ADDRESS", "POOL", "GATEWAY", "CIRCUIT", "END");
-        for (Tenure tenure : response.getTenuresList()) {
+        for (Tenure entry : response.getTenuresList()) {
             table.row(
-                    time(tenure.getFromMs()),
-                    tenure.getToMs() == 0 ? "still" : time(tenure.getToMs()),
-                    tenure.getSubscriberId(),
-                    tenure.getIp() + "/" + tenure.getPrefixLength(),
-                    tenure.getPoolId(),
-                    tenure.getGatewayId().isEmpty() ? "-" : tenure.getGatewayId(),
-                    tenure.getCircuitId().isEmpty() ? "-" : tenure.getCircuitId(),
-                    tenure.getReason().isEmpty() ? "-" : tenure.getReason().toLowerCase(Locale.ROOT));
+                    time(entry.getFromMs()),
+                    entry.getToMs() == 0 ? "still" : time(entry.getToMs()),
+                    entry.getSubscriberId(),
+                    entry.getIp() + "/" + entry.getPrefixLength(),
+                    entry.getPoolId(),
+                    entry.getGatewayId().isEmpty() ? "-" : entry.getGatewayId(),
+                    entry.getCircuitId().isEmpty() ? "-" : entry.getCircuitId(),
+                    entry.getReason().isEmpty() ? "-" : entry.getReason().toLowerCase(Locale.ROOT));
         }
         return table;
     }
 
-    private static Table reserved(WhoHadResponse response) {
+    private static Table reservationTable(WhoHadResponse response) {
         Table table = new Table("RESERVED FROM", "RESERVED TO", "FOR", "ADDRESS", "POOL");
         for (ReservedTime time : response.getReservationsList()) {
             table.row(

@@ -20,11 +20,11 @@ import picocli.CommandLine.Command;
         footer = {"  nexus archive"})
 public final class ArchiveCommand implements Callable<Integer> {
     /** The launcher sets this property, and tells the JVM to write the archive when this command exits. */
-    private static final String FILE = "nexus.archive";
+    private static final String ARCHIVE_PROPERTY = "nexus.archive";
 
     @Override
     public Integer call() {
-        if (System.getProperty(FILE) == null) {
+        if (System.getProperty(ARCHIVE_PROPERTY) == null) {
             throw new CommandException(
                     ExitCode.USAGE, "Run this command through scripts/nexus, which sets the archive's location.");
         }

@@ -40,7 +40,7 @@ public final class DemoCommand implements Callable<Integer> {
         stop
     }
 
-    private static final int SIZE = 3;
+    private static final int NODE_COUNT = 3;
     private static final String DEFAULT_DIR = ".nexus/demo";
     private static final String DEFAULT_PORT = "9000";
 
@@ -79,44 +79,44 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        LocalCluster cluster = new LocalCluster(SIZE, dir.toAbsolutePath(), basePort, launcher(), Map.of());
+        LocalCluster cluster = new LocalCluster(NODE_COUNT, dir.toAbsolutePath(), basePort, launcher(), Map.of());
         if (action == Action.stop) {
             return stop(cluster);
         }
-        List<Subscriber> people = Subscriber.read(subscribers);
+        List<Subscriber> samples = Subscriber.read(subscribers);
         refuseIfRunning(cluster);
-        LocalCluster.requireFreePorts(SIZE, basePort);
+        LocalCluster.requireFreePorts(NODE_COUNT, basePort);
         clear(dir.toAbsolutePath());
         PrintWriter out = out();
         out.println("Nexus demo: three nodes on loopback, with data in " + dir.toAbsolutePath());
         out.flush();
-        boolean finished = false;
+        boolean passed = false;
         try {
-            List<String> violations = new DemoTour(cluster, out, Colors.detect()).run(people);
-            finished = violations.isEmpty();
+            List<String> violations = new DemoTour(cluster, out, Colors.detect()).run(samples);
+            passed = violations.isEmpty();
             if (action == Action.run) {
-                where(cluster, out);
+                printNextSteps(cluster, out);
             }
         } finally {
             if (action == Action.check) {
-                boolean orderly = cluster.stop();
-                out.println(orderly ? "Stopped all nodes." : "Stopped all nodes, but at least one had to be killed.");
+                boolean graceful = cluster.stop();
+                out.println(graceful ? "Stopped all nodes." : "Stopped all nodes, but at least one had to be killed.");
                 out.flush();
-                finished &= orderly;
+                passed &= graceful;
             }
         }
-        return finished ? ExitCode.OK.code() : ExitCode.FAILED.code();
+        return passed ? ExitCode.OK.code() : ExitCode.FAILED.code();
     }
 
     private Integer stop(LocalCluster cluster) {
-        boolean any = cluster.nodes().stream().anyMatch(NodeProcess::running);
-        boolean orderly = cluster.stop();
+        boolean wasRunning = cluster.nodes().stream().anyMatch(NodeProcess::running);
+        boolean graceful = cluster.stop();
         out().println(
-                        any
+                        wasRunning
                                 ? "Stopped the demo cluster. Its data remains in " + dir.toAbsolutePath()
                                 : "No demo cluster is running in " + dir.toAbsolutePath() + ".");
         out().flush();
-        return orderly ? ExitCode.OK.code() : ExitCode.FAILED.code();
+        return graceful ? ExitCode.OK.code() : ExitCode.FAILED.code();
     }
 
     private void refuseIfRunning(LocalCluster cluster) {
@@ -129,13 +129,13 @@ public final class DemoCommand implements Callable<Integer> {
     /** Removes only the node directories of an earlier demo. */
     private static void clear(Path dir) {
         try {
-            DataDirectories.removeNodes(dir, SIZE);
+            DataDirectories.removeNodes(dir, NODE_COUNT);
         } catch (UncheckedIOException e) {
             throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()));
         }
     }
 
-    private void where(LocalCluster cluster, PrintWriter out) {
+    private void printNextSteps(LocalCluster cluster, PrintWriter out) {
         NodeProcess first = cluster.nodes().get(0);
         out.println();
         out.println("The cluster is still running. Try these:");
@@ -152,8 +152,8 @@ public final class DemoCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private static void hint(PrintWriter out, String command, String what) {
-        out.println(String.format(Locale.ROOT, "  %-53s %s", command, what));
+    private static void hint(PrintWriter out, String command, String description) {
+        out.println(String.format(Locale.ROOT, "  %-53s %s", command, description));
     }
 
     /** Returns the {@code --server} option that a printed command needs, or "" with the default ports. */

@@ -32,7 +32,7 @@ public final class DrainCommand implements Callable<Integer> {
     RequestIdOption requestId = new RequestIdOption();
 
     @Mixin
-    NodeArgument order = new NodeArgument();
+    NodeArgument target = new NodeArgument();
 
     @Option(names = "--undo", description = "Allow the node to lead again.")
     boolean undo;
@@ -46,19 +46,19 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String node = order.name(server);
+        String node = target.resolve(server);
         NodeChange change = server.call(client -> client.ask(
                 ClusterServiceGrpc.getDrainNodeMethod(),
-                requestId.on(DrainNodeRequest.newBuilder()
+                requestId.applyTo(DrainNodeRequest.newBuilder()
                         .setNode(node)
                         .setUndo(undo)
                         .build())));
-        List<String> kept = new ArrayList<>();
+        List<String> retained = new ArrayList<>();
         boolean done = undo
                 || new MembershipWait(server).until(waitSeconds, status -> {
-                    kept.clear();
-                    kept.addAll(MembershipWait.kept(status, change.getNodeId()));
-                    return MembershipWait.led(status, change.getNodeId()) <= 0;
+                    retained.clear();
+                    retained.addAll(MembershipWait.retainedLeaderships(status, change.getNodeId()));
+                    return MembershipWait.transferableLeaderships(status, change.getNodeId()) <= 0;
                 });
         if (!done) {
             throw new CommandException(
@@ -70,15 +70,15 @@ public final class DrainCommand implements Callable<Integer> {
             server.show(change);
         } else {
             server.print("Node " + change.getName() + " is " + change.getStanding()
-                    + (undo ? ". Its leaderships will return gradually." : describeLeaderships(kept)));
+                    + (undo ? ". Its leaderships will return gradually." : describeLeaderships(retained)));
         }
         return ExitCode.OK.code();
     }
 
-    private static String describeLeaderships(List<String> kept) {
-        return kept.isEmpty()
+    private static String describeLeaderships(List<String> retained) {
+        return retained.isEmpty()
                 ? " and leads no segments."
-                : " and leads only " + String.join(", ", kept)
+                : " and leads only " + String.join(", ", retained)
                         + ". No other node has a voting replica there, so writes to that data will fail while"
                         + " this node is down.";
     }

@@ -3,7 +3,7 @@ package io.nexus.cli.command.cluster;
 import io.nexus.api.cluster.identity.JoinInstruction;
 import io.nexus.api.cluster.identity.JoinInstructionFile;
 import io.nexus.api.config.NodeConfig;
-import io.nexus.cli.command.option.NodeAddress;
+import io.nexus.cli.command.option.NodeAddressConverter;
 import io.nexus.cli.common.ExitCode;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 public final class JoinCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "HOST:PORT",
-            converter = NodeAddress.class,
+            converter = NodeAddressConverter.class,
             description = "gRPC address of any node in the cluster.")
     String address = "";
 

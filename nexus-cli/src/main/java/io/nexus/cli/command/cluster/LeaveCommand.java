@@ -29,7 +29,7 @@ public final class LeaveCommand implements Callable<Integer> {
     RequestIdOption requestId = new RequestIdOption();
 
     @Mixin
-    NodeArgument order = new NodeArgument();
+    NodeArgument target = new NodeArgument();
 
     @Option(names = "--undo", description = "Cancel the removal. Replicas that have already moved return.")
     boolean undo;
@@ -43,16 +43,16 @@ public final class LeaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String node = order.name(server);
+        String node = target.resolve(server);
         NodeChange change = server.call(client -> client.ask(
                 ClusterServiceGrpc.getLeaveNodeMethod(),
-                requestId.on(LeaveNodeRequest.newBuilder()
+                requestId.applyTo(LeaveNodeRequest.newBuilder()
                         .setNode(node)
                         .setUndo(undo)
                         .build())));
         if (!undo
                 && !new MembershipWait(server)
-                        .until(waitSeconds, status -> !MembershipWait.inRoster(status, change.getNodeId()))) {
+                        .until(waitSeconds, status -> !MembershipWait.isMember(status, change.getNodeId()))) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE,
                     "Node " + change.getName()

@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 
 /** Polls the cluster status until a membership change is complete, and prints the replica moves meanwhile. */
 public final class MembershipWait {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final ServerOptions server;
-    private List<String> told = List.of();
+    private List<String> printedLines = List.of();
 
     MembershipWait(ServerOptions server) {
         this.server = server;
@@ -25,28 +25,28 @@ public final class MembershipWait {
 
     /** Returns whether the condition became true in time. Prints progress unless the output is JSON. */
     boolean until(double seconds, Predicate<StatusResponse> done) {
-        long end = System.nanoTime() + (long) (seconds * 1e9);
+        long deadlineNanos = System.nanoTime() + (long) (seconds * 1e9);
         while (true) {
             try {
                 StatusResponse status = server.call(client -> client.status());
-                tell(moves(status));
-                boolean isOfTheCluster = !status.getClusterId().isEmpty(); // A starting node knows only itself.
-                if (isOfTheCluster && done.test(status)) {
+                printNewLines(moves(status));
+                boolean hasJoined = !status.getClusterId().isEmpty(); // A starting node knows only itself.
+                if (hasJoined && done.test(status)) {
                     return true;
                 }
             } catch (NexusClientException e) {
-                tell(List.of("No response: " + e.getMessage())); // The polled node may be the one that leaves.
+                printNewLines(List.of("No response: " + e.getMessage())); // The polled node may be the one that leaves.
             }
-            if (System.nanoTime() - end >= 0) {
+            if (System.nanoTime() - deadlineNanos >= 0) {
                 return false;
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
     }
 
-    private void tell(List<String> lines) {
-        List<String> before = told;
-        told = lines;
+    private void printNewLines(List<String> lines) {
+        List<String> before = printedLines;
+        printedLines = lines;
         if (!server.json()) {
             lines.stream().filter(line -> !before.contains(line)).forEach(server::print);
         }
@@ -57,14 +57,14 @@ public final class MembershipWait {
         NodeNames names = NodeNames.of(status);
         return status.getMovesList().stream()
                 .map(move -> "segment " + (move.getSegment() == 0 ? "meta" : move.getSegment()) + ": "
-                        + side(move.getFrom(), names, "(added)") + " -> " + side(move.getTo(), names, "(removed)")
+                        + nameOr(move.getFrom(), names, "(added)") + " -> " + nameOr(move.getTo(), names, "(removed)")
                         + ", "
                         + phase(move))
                 .collect(Collectors.toList());
     }
 
-    private static String side(String node, NodeNames names, String nobody) {
-        return node.isEmpty() ? nobody : names.of(node);
+    private static String nameOr(String node, NodeNames names, String fallback) {
+        return node.isEmpty() ? fallback : names.of(node);
     }
 
     private static String phase(MoveStatus move) {
@@ -77,20 +77,20 @@ public final class MembershipWait {
     }
 
     /** Counts the segments that the node leads and could transfer to another node. */
-    public static int led(StatusResponse status, String nodeId) {
+    public static int transferableLeaderships(StatusResponse status, String nodeId) {
         int led = status.getNodesList().stream()
                 .filter(node -> node.getNodeId().equals(nodeId))
                 .mapToInt(NodeStatus::getSegmentsLed)
                 .findFirst()
                 .orElse(0);
-        return led - kept(status, nodeId).size();
+        return led - retainedLeaderships(status, nodeId).size();
     }
 
     /**
      * Names the Raft groups whose leadership cannot leave the node: the meta group while it has one voting replica, and
      * every segment of a one-node cluster.
      */
-    public static List<String> kept(StatusResponse status, String nodeId) {
+    public static List<String> retainedLeaderships(StatusResponse status, String nodeId) {
         return status.getSegmentsList().stream()
                 .filter(segment -> segment.getOwner().equals(nodeId) && segment.getMembersCount() == 1)
                 .filter(segment -> segment.getSegment() == 0 || status.getNodesCount() == 1)
@@ -98,7 +98,7 @@ public final class MembershipWait {
                 .toList();
     }
 
-    static boolean inRoster(StatusResponse status, String nodeId) {
+    static boolean isMember(StatusResponse status, String nodeId) {
         return status.getNodesList().stream().anyMatch(node -> node.getNodeId().equals(nodeId));
     }
 }

@@ -13,7 +13,7 @@ final class NodeArgument {
     String node = "";
 
     /** Resolves an omitted argument to a node id first. Otherwise a retry on another node would apply to that node. */
-    String name(ServerOptions server) {
+    String resolve(ServerOptions server) {
         return node.isEmpty() ? server.call(NexusClient::status).getNodeId() : node;
     }
 }

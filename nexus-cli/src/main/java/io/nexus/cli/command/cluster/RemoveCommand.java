@@ -42,7 +42,7 @@ public final class RemoveCommand implements Callable<Integer> {
     public Integer call() {
         NodeChange change = server.call(client -> client.ask(
                 ClusterServiceGrpc.getRemoveNodeMethod(),
-                requestId.on(RemoveNodeRequest.newBuilder().setNode(node).build())));
+                requestId.applyTo(RemoveNodeRequest.newBuilder().setNode(node).build())));
         if (server.json()) {
             server.show(change);
         } else {

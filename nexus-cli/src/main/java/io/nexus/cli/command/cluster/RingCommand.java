@@ -41,7 +41,7 @@ public final class RingCommand implements Callable<Integer> {
                 + " per node. Segments run clockwise from the top, each with its leader's letter.");
         Map<String, String> letters = letters(status);
         RingPicture.draw(ring.getSegmentsList().stream()
-                        .filter(segment -> !isLone(ring, segment))
+                        .filter(segment -> !isSingleReplica(ring, segment))
                         .map(segment -> segment.getSegment() + letters.getOrDefault(segment.getOwner(), "?"))
                         .toList())
                 .forEach(server::print);
@@ -60,7 +60,7 @@ public final class RingCommand implements Callable<Integer> {
         for (RingSegment segment : ring.getSegmentsList()) {
             table.row(
                     segment.getSegment(),
-                    isLone(ring, segment) ? "single-replica" : String.format("%016x", segment.getArcStart()),
+                    isSingleReplica(ring, segment) ? "single-replica" : String.format("%016x", segment.getArcStart()),
                     segment.getOwner().isEmpty() ? "none" : names.of(segment.getOwner()),
                     segment.getMembersList().stream().map(names::of).collect(Collectors.joining(" ")),
                     segment.getPoolsCount() == 0 ? "-" : String.join(" ", segment.getPoolsList()));
@@ -69,7 +69,7 @@ public final class RingCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static boolean isLone(HashringResponse ring, RingSegment segment) {
+    private static boolean isSingleReplica(HashringResponse ring, RingSegment segment) {
         return segment.getSegment() > ring.getSegmentCount();
     }
 

@@ -48,7 +48,7 @@ public final class SegmentCommand {
             footerHeading = "%nExamples:%n",
             footer = {"  nexus segment recover", "  nexus segment recover 3 --execute --accept-data-loss"})
     static final class Recover implements Callable<Integer> {
-        private static final long MINUTES = 30;
+        private static final long TIMEOUT_MINUTES = 30;
 
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -73,8 +73,8 @@ public final class SegmentCommand {
                 description = "Continue from the replica on this node, given by name or id.")
         String source = "";
 
-        private boolean lost;
-        private boolean hopeless;
+        private boolean anyLost;
+        private boolean anyUnrecoverable;
 
         @Override
         public Integer call() {
@@ -83,11 +83,11 @@ public final class SegmentCommand {
             } catch (StatusRuntimeException e) {
                 throw failure(e);
             }
-            if (!server.json() && !execute && lost) {
+            if (!server.json() && !execute && anyLost) {
                 server.print(
                         "\nNothing was changed. To recover, add --execute, and --accept-data-loss if data may be missing.");
             }
-            return hopeless ? ExitCode.REFUSED.code() : ExitCode.OK.code();
+            return anyUnrecoverable ? ExitCode.REFUSED.code() : ExitCode.OK.code();
         }
 
         /**
@@ -102,7 +102,7 @@ public final class SegmentCommand {
                             .status(StatusRequest.getDefaultInstance()));
             try {
                 Iterator<RecoverEvent> events = RecoveryServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(MINUTES, TimeUnit.MINUTES)
+                        .withDeadlineAfter(TIMEOUT_MINUTES, TimeUnit.MINUTES)
                         .recover(request());
                 events.forEachRemaining(this::print);
             } finally {
@@ -126,13 +126,14 @@ public final class SegmentCommand {
                 case DEADLINE_EXCEEDED -> ExitCode.UNKNOWN;
                 default -> ExitCode.FAILED;
             };
-            String said = e.getStatus().getDescription();
-            return new CommandException(code, said == null ? e.getStatus().toString() : said);
+            String description = e.getStatus().getDescription();
+            return new CommandException(
+                    code, description == null ? e.getStatus().toString() : description);
         }
 
         private void print(RecoverEvent event) {
-            hopeless |= event.getSurvey().getVerdict().equals("HOPELESS");
-            lost |= event.getSurvey().getVerdict().equals("LOST");
+            anyUnrecoverable |= event.getSurvey().getVerdict().equals("HOPELESS");
+            anyLost |= event.getSurvey().getVerdict().equals("LOST");
             if (server.json()) {
                 server.print(JsonOutput.line(event));
             } else if (event.hasSurvey()) {
@@ -160,17 +161,17 @@ public final class SegmentCommand {
             }
             Table table = new Table(
                     "NODE", "ANSWERS", "MEMBER", "INCARNATION", "SEQ", "ROWS TO", "LOG TO", "ALLOCATIONS", "COPY");
-            for (SurveyedCopy copy : survey.getCopiesList()) {
+            for (SurveyedCopy replica : survey.getCopiesList()) {
                 table.row(
-                        copy.getName(),
-                        copy.getReachable() ? "yes" : "no",
-                        copy.getMember() ? "yes" : "no",
-                        copy.getReachable() ? copy.getIncarnation() : "-",
-                        copy.getReachable() ? copy.getSeq() : "-",
-                        copy.getReachable() ? copy.getLogIndex() : "-",
-                        copy.getLogEnd() < 0 ? "-" : copy.getLogEnd(),
-                        copy.getReachable() ? copy.getAllocations() : "-",
-                        copy.getStanding());
+                        replica.getName(),
+                        replica.getReachable() ? "yes" : "no",
+                        replica.getMember() ? "yes" : "no",
+                        replica.getReachable() ? replica.getIncarnation() : "-",
+                        replica.getReachable() ? replica.getSeq() : "-",
+                        replica.getReachable() ? replica.getLogIndex() : "-",
+                        replica.getLogEnd() < 0 ? "-" : replica.getLogEnd(),
+                        replica.getReachable() ? replica.getAllocations() : "-",
+                        replica.getStanding());
             }
             server.show(table);
             if (survey.getMembersCount() > 0) {

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
         footer = {"  nexus serve", "  nexus serve --config /etc/nexus/nexus.yaml --check-config"})
 public final class ServeCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(ServeCommand.class);
-    private static final long STOP_MILLIS = 35_000;
+    private static final long STOP_TIMEOUT_MILLIS = 35_000;
 
     @Option(
             names = {"-c", "--config"},
@@ -72,7 +72,7 @@ public final class ServeCommand implements Callable<Integer> {
         // gRPC logs through java.util.logging. Route it to SLF4J, so that one format and level apply.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
-        NexusNode node = new NexusNode(config, Version.number(), machineName(), ServeCommand::fatal);
+        NexusNode node = new NexusNode(config, Version.number(), hostName(), ServeCommand::fatal);
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(Threads.named("nexus-stop").newThread(() -> {
             stop(node);
@@ -81,7 +81,7 @@ public final class ServeCommand implements Callable<Integer> {
         try {
             node.start();
         } catch (IOException | RuntimeException e) {
-            throw refused(e);
+            throw startupFailure(e);
         }
         stopped.await();
         return ExitCode.OK.code();
@@ -91,28 +91,28 @@ public final class ServeCommand implements Callable<Integer> {
      * Maps a startup failure to a message and an exit code that tells a supervisor whether a restart may help. Any
      * other failure is a bug and keeps its stack trace.
      */
-    public static RuntimeException refused(Exception failure) {
-        String why = String.valueOf(failure.getMessage());
-        if (failure instanceof DataDirectoryException refused) {
-            return new CommandException(exitCode(refused), why);
+    public static RuntimeException startupFailure(Exception failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof DataDirectoryException directoryError) {
+            return new CommandException(exitCode(directoryError), message);
         }
         if (failure instanceof UncheckedIOException unchecked) {
             return new CommandException(
-                    ExitCode.STORAGE, "The node cannot start: " + why + ": " + unchecked.getCause());
+                    ExitCode.STORAGE, "The node cannot start: " + message + ": " + unchecked.getCause());
         }
         if (failure instanceof StorageFailure) {
             Throwable cause = failure.getCause();
             return new CommandException(
-                    ExitCode.STORAGE, "The node cannot start: " + why + (cause == null ? "" : ": " + cause));
+                    ExitCode.STORAGE, "The node cannot start: " + message + (cause == null ? "" : ": " + cause));
         }
         if (failure instanceof IOException) {
-            return new CommandException(ExitCode.REFUSED, "The node cannot start: " + why);
+            return new CommandException(ExitCode.REFUSED, "The node cannot start: " + message);
         }
         return failure instanceof RuntimeException bug ? bug : new IllegalStateException(failure);
     }
 
-    private static ExitCode exitCode(DataDirectoryException refused) {
-        return refused.isConfigurationError() ? ExitCode.USAGE : ExitCode.STORAGE;
+    private static ExitCode exitCode(DataDirectoryException directoryError) {
+        return directoryError.isConfigurationError() ? ExitCode.USAGE : ExitCode.STORAGE;
     }
 
     /**
@@ -121,7 +121,7 @@ public final class ServeCommand implements Callable<Integer> {
     private static void stop(NexusNode node) {
         Thread closing = Threads.daemons("nexus-close").start(node::close);
         try {
-            closing.join(STOP_MILLIS);
+            closing.join(STOP_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -139,10 +139,10 @@ public final class ServeCommand implements Callable<Integer> {
     /**
      * Loads the configuration.
      *
-     * @param shown receives the effective configuration as text
+     * @param output receives the effective configuration as text
      */
-    private static NodeConfig configuration(@Nullable Path file, Consumer<String> shown) {
-        ConfigLoader.Loaded loaded = ConfigLoader.load(file, System.getenv(), machineName());
+    private static NodeConfig configuration(@Nullable Path file, Consumer<String> output) {
+        ConfigLoader.Loaded loaded = ConfigLoader.load(file, System.getenv(), hostName());
         loaded.warnings().forEach(warning -> LOG.atWarn().log(warning));
         if (loaded.config() == null) {
             throw new CommandException(
@@ -157,11 +157,11 @@ public final class ServeCommand implements Callable<Integer> {
                         .append("  (")
                         .append(setting.source())
                         .append(')'));
-        shown.accept(values.toString());
+        output.accept(values.toString());
         return loaded.config();
     }
 
-    private static String machineName() {
+    private static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
@@ -173,13 +173,15 @@ public final class ServeCommand implements Callable<Integer> {
      * Halts the JVM after a fatal error. A graceful shutdown cannot be trusted in that state, and durability does not
      * depend on one.
      */
-    private static void fatal(String what, Throwable cause) {
+    private static void fatal(String message, Throwable cause) {
         if (cause instanceof JoinRefusedException || cause instanceof DataDirectoryException) {
-            ExitCode code = cause instanceof DataDirectoryException refused ? exitCode(refused) : ExitCode.REFUSED;
-            LOG.atError().log("{} The node stops with exit code {}", what, code.code());
+            ExitCode code = cause instanceof DataDirectoryException directoryError
+                    ? exitCode(directoryError)
+                    : ExitCode.REFUSED;
+            LOG.atError().log("{} The node stops with exit code {}", message, code.code());
             Runtime.getRuntime().halt(code.code());
         }
-        LOG.atError().setCause(cause).log("{} The node stops with exit code {}", what, ExitCode.STORAGE.code());
+        LOG.atError().setCause(cause).log("{} The node stops with exit code {}", message, ExitCode.STORAGE.code());
         Runtime.getRuntime().halt(ExitCode.STORAGE.code());
     }
 }

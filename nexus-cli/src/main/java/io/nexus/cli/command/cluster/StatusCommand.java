@@ -26,10 +26,10 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  nexus status --wait 30", "  nexus status --server n2.example.net:9000 --watch"})
 public final class StatusCommand implements Callable<Integer> {
-    private static final int ID_SHOWN = 8;
-    private static final long POLL_NANOS = 200_000_000;
-    private static final long WATCH_NANOS = 1_000_000_000;
-    private static final String CLEAR = "\u001b[H\u001b[2J";
+    private static final int SHORT_ID_LENGTH = 8;
+    private static final long POLL_INTERVAL_NANOS = 200_000_000;
+    private static final long WATCH_INTERVAL_NANOS = 1_000_000_000;
+    private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -46,8 +46,8 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         while (watch) {
-            show();
-            LockSupport.parkNanos(WATCH_NANOS);
+            refresh();
+            LockSupport.parkNanos(WATCH_INTERVAL_NANOS);
             if (Thread.interrupted()) {
                 return ExitCode.OK.code();
             }
@@ -62,14 +62,14 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     /** Prints one refresh of {@code --watch}. A failed call is reported, and the watch continues. */
-    private void show() {
+    private void refresh() {
         try {
             StatusResponse status = server.call(client -> client.status());
             if (server.json()) {
                 server.show(status);
                 return;
             }
-            server.print(Colors.detect().on() ? CLEAR : "");
+            server.print(Colors.detect().on() ? CLEAR_SCREEN : "");
             print(status);
         } catch (NexusClientException e) {
             server.print("No response: " + e.getMessage());
@@ -89,13 +89,13 @@ public final class StatusCommand implements Callable<Integer> {
                     throw e;
                 }
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
     }
 
     /** Returns a prefix of the id that is long enough to find the node in logs and responses. */
     private static String shortened(String nodeId) {
-        return nodeId.substring(0, Math.min(ID_SHOWN, nodeId.length()));
+        return nodeId.substring(0, Math.min(SHORT_ID_LENGTH, nodeId.length()));
     }
 
     private void print(StatusResponse status) {

@@ -32,7 +32,7 @@ public final class TokenCommand {
             footerHeading = "%nExamples:%n",
             footer = {"  nexus token create --ttl 600"})
     public static final class Create implements Callable<Integer> {
-        private static final Pattern ONLY_HERE = Pattern.compile("127\\.|localhost:|\\[::1]|0\\.0\\.0\\.0:|\\[::]");
+        private static final Pattern LOCAL_ADDRESS = Pattern.compile("127\\.|localhost:|\\[::1]|0\\.0\\.0\\.0:|\\[::]");
 
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -46,7 +46,7 @@ public final class TokenCommand {
 
         @Override
         public Integer call() {
-            String address = server.json() ? "" : fromElsewhere(server.call(NexusClient::status));
+            String address = server.json() ? "" : joinAddress(server.call(NexusClient::status));
             CreateJoinTokenResponse created = server.call(client -> client.ask(
                     ClusterServiceGrpc.getCreateJoinTokenMethod(),
                     CreateJoinTokenRequest.newBuilder()
@@ -68,13 +68,13 @@ public final class TokenCommand {
          * Returns the address at which another machine reaches the responding node. A loopback or wildcard host is
          * replaced with the placeholder {@code HOST}.
          */
-        public static String fromElsewhere(StatusResponse status) {
+        public static String joinAddress(StatusResponse status) {
             String address = status.getNodesList().stream()
                     .filter(node -> node.getNodeId().equals(status.getNodeId()))
                     .map(NodeStatus::getGrpcAddr)
                     .findFirst()
                     .orElse("");
-            return address.isEmpty() || ONLY_HERE.matcher(address).lookingAt()
+            return address.isEmpty() || LOCAL_ADDRESS.matcher(address).lookingAt()
                     ? "HOST:" + (address.isEmpty() ? "9000" : address.substring(address.lastIndexOf(':') + 1))
                     : address;
         }

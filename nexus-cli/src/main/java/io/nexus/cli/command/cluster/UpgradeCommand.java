@@ -93,7 +93,7 @@ public final class UpgradeCommand {
 
         @Override
         public Integer call() {
-            FinalizeUpgradeResponse response = askUpgradedNode(
+            FinalizeUpgradeResponse response = callUpgradedNode(
                     server, UpgradeServiceGrpc.getFinalizeUpgradeMethod(), FinalizeUpgradeRequest.getDefaultInstance());
             int level = response.getFeatureLevel();
             List<NodeFeatureLevel> behind = new ArrayList<>();
@@ -123,12 +123,12 @@ public final class UpgradeCommand {
     }
 
     private static UpgradeStatus status(ServerOptions server) {
-        return askUpgradedNode(
+        return callUpgradedNode(
                 server, UpgradeServiceGrpc.getGetUpgradeStatusMethod(), GetUpgradeStatusRequest.getDefaultInstance());
     }
 
     /** A node of level 0 does not know these calls, but it lists the other nodes, and one of them may be upgraded. */
-    private static <Q, R> R askUpgradedNode(ServerOptions server, MethodDescriptor<Q, R> method, Q request) {
+    private static <Q, R> R callUpgradedNode(ServerOptions server, MethodDescriptor<Q, R> method, Q request) {
         try {
             return server.call(client -> client.ask(method, request));
         } catch (NexusClientException e) {

@@ -44,8 +44,8 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  nexus verify", "  nexus verify --segment 0,3"})
 public final class VerifyCommand implements Callable<Integer> {
-    private static final int SHOWN_MAX = 20;
-    private static final int ALL = -1;
+    private static final int MAX_VIOLATIONS_SHOWN = 20;
+    private static final int ALL_SEGMENTS = -1;
 
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -68,7 +68,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        VerifyReport report = report();
+        VerifyReport report = runAudit();
         if (server.json()) {
             server.show(report);
         } else {
@@ -79,7 +79,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     /** Runs the audit through the first node that is available. */
-    private VerifyReport report() {
+    private VerifyReport runAudit() {
         StatusRuntimeException last = null;
         for (String address : server.servers) {
             ManagedChannel channel = NodeChannel.open(address);
@@ -98,15 +98,15 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     private VerifyReport follow(ManagedChannel channel) {
-        Iterator<VerifyResponse> answers = AuditServiceGrpc.newBlockingStub(channel)
+        Iterator<VerifyResponse> responses = AuditServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(limitMinutes, TimeUnit.MINUTES)
                 .verify(VerifyRequest.newBuilder().addAllSegments(segments).build());
-        while (answers.hasNext()) {
-            VerifyResponse answer = answers.next();
-            if (answer.hasReport()) {
-                return answer.getReport();
+        while (responses.hasNext()) {
+            VerifyResponse response = responses.next();
+            if (response.hasReport()) {
+                return response.getReport();
             }
-            progress(answer.getProgress());
+            progress(response.getProgress());
         }
         throw new CommandException(ExitCode.FAILED, "The node ended the call without a report.");
     }
@@ -115,14 +115,14 @@ public final class VerifyCommand implements Callable<Integer> {
         if (server.json()) {
             return;
         }
-        ProgressBar shown = bar;
-        if (shown == null) {
-            shown = new ProgressBar(server.err(), System.console() != null, "audits", progress.getAudits());
-            bar = shown;
+        ProgressBar currentBar = bar;
+        if (currentBar == null) {
+            currentBar = new ProgressBar(server.err(), System.console() != null, "audits", progress.getAudits());
+            bar = currentBar;
         }
-        shown.at(progress.getAuditsDone(), Plurals.count(progress.getRows(), "row"));
+        currentBar.update(progress.getAuditsDone(), Plurals.count(progress.getRows(), "row"));
         if (progress.getAuditsDone() == progress.getAudits()) {
-            shown.done(Plurals.count(progress.getRows(), "row"));
+            currentBar.done(Plurals.count(progress.getRows(), "row"));
         }
     }
 
@@ -132,8 +132,8 @@ public final class VerifyCommand implements Callable<Integer> {
             case INVALID_ARGUMENT -> ExitCode.USAGE;
             default -> ExitCode.FAILED;
         };
-        String said = status.getDescription();
-        return new CommandException(code, said == null ? status.getCode().name() : said);
+        String description = status.getDescription();
+        return new CommandException(code, description == null ? status.getCode().name() : description);
     }
 
     private void print(VerifyReport report) {
@@ -147,7 +147,7 @@ public final class VerifyCommand implements Callable<Integer> {
         Table table =
                 new Table("SEGMENT", "COPIES", "ALLOCATORS", "POOLS", "ALLOCATIONS", "ROWS", "COMPARED AT", "VERDICT");
         bySegment.forEach((segment, audits) -> {
-            SegmentAudit widest = audits.stream()
+            SegmentAudit newest = audits.stream()
                     .max((a, b) -> Long.compare(a.getSeq(), b.getSeq()))
                     .orElseThrow();
             CopyComparison compared = comparisons.get(segment);
@@ -155,8 +155,8 @@ public final class VerifyCommand implements Callable<Integer> {
                     segment == 0 ? "meta" : segment,
                     audits.size(),
                     audits.stream().filter(SegmentAudit::getAllocator).count(),
-                    widest.getPools(),
-                    widest.getAllocations(),
+                    newest.getPools(),
+                    newest.getAllocations(),
                     audits.stream().mapToLong(SegmentAudit::getRows).sum(),
                     compared == null
                             ? "-"
@@ -206,7 +206,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 + "." + audit.getSeq() + ": " + Plurals.count(audit.getViolationCount(), "violation")
                 + (audit.getAction().isEmpty() ? "" : "; " + audit.getAction()));
         for (Violation violation :
-                audit.getViolationsList().stream().limit(SHOWN_MAX).toList()) {
+                audit.getViolationsList().stream().limit(MAX_VIOLATIONS_SHOWN).toList()) {
             server.print("  " + violation.getKind() + ": " + violation.getDetail());
         }
     }
@@ -214,14 +214,14 @@ public final class VerifyCommand implements Callable<Integer> {
     private void printDifference(CopyComparison compared) {
         server.print("segment " + compared.getSegment() + " at " + compared.getIncarnation() + "." + compared.getSeq()
                 + ": the replicas differ");
-        for (CopyDigest copy : compared.getCopiesList()) {
-            server.print("  " + copy.getNodeId() + " has digest " + copy.getDigest());
+        for (CopyDigest replica : compared.getCopiesList()) {
+            server.print("  " + replica.getNodeId() + " has digest " + replica.getDigest());
         }
     }
 
     private void printMissing(NotCompared missing) {
         server.print("not compared: " + (missing.getNodeName().isEmpty() ? missing.getNodeId() : missing.getNodeName())
-                + (missing.getSegment() == ALL ? "" : ", segment " + missing.getSegment()) + ": "
+                + (missing.getSegment() == ALL_SEGMENTS ? "" : ", segment " + missing.getSegment()) + ": "
                 + missing.getReason());
     }
 }

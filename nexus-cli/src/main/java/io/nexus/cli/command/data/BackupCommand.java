@@ -7,7 +7,7 @@ import io.nexus.api.v1.BackupServiceGrpc.BackupServiceBlockingStub;
 import io.nexus.api.v1.DescribeBackupRequest;
 import io.nexus.cli.backup.AgeLimit;
 import io.nexus.cli.backup.BackupChain;
-import io.nexus.cli.backup.BackupFailure;
+import io.nexus.cli.backup.BackupException;
 import io.nexus.cli.backup.BackupRun;
 import io.nexus.cli.backup.Manifest;
 import io.nexus.cli.command.option.NodeChannel;
@@ -69,9 +69,9 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Path target = java.util.Objects.requireNonNull(directory);
-        Manifest manifest = on(server, node -> {
+        Manifest manifest = withNode(server, node -> {
             BackupChain base = since == null ? null : BackupChain.open(since);
-            Bar bar = new Bar(server, "backup");
+            LazyProgressBar bar = new LazyProgressBar(server, "backup");
             AgeLimit maxAge = anyAge ? AgeLimit.NONE : new AgeLimit(Duration.ofSeconds(maxAgeSeconds));
             return new BackupRun(node, target, base, maxAge, bar).run();
         });
@@ -117,43 +117,43 @@ public final class BackupCommand implements Callable<Integer> {
     /**
      * A progress bar that is created on the first update. It draws on standard error, so the result can be redirected.
      */
-    static final class Bar implements BackupRun.Progress {
+    static final class LazyProgressBar implements BackupRun.Progress {
         private final ServerOptions server;
         private final String label;
         private @Nullable ProgressBar bar;
 
-        Bar(ServerOptions server, String label) {
+        LazyProgressBar(ServerOptions server, String label) {
             this.server = server;
             this.label = label;
         }
 
         @Override
-        public void at(long rows, long expected, String what) {
+        public void update(long rows, long expected, String note) {
             if (bar == null) {
                 bar = new ProgressBar(server.err(), System.console() != null, label, expected);
             }
             if (rows >= expected) {
-                bar.done(what);
+                bar.done(note);
             } else {
-                bar.at(rows, what);
+                bar.update(rows, note);
             }
         }
     }
 
-    interface Work<T> {
-        T with(BackupServiceBlockingStub node) throws IOException;
+    interface NodeTask<T> {
+        T run(BackupServiceBlockingStub node) throws IOException;
     }
 
     /** Runs the work against the first node that responds. */
-    static <T> T on(ServerOptions server, Work<T> work) throws IOException {
-        return told(() -> {
+    static <T> T withNode(ServerOptions server, NodeTask<T> work) throws IOException {
+        return translateErrors(() -> {
             ManagedChannel channel = NodeChannel.open(
                     server.servers,
                     node -> BackupServiceGrpc.newBlockingStub(node)
                             .withDeadlineAfter(server.timeoutMillis(), TimeUnit.MILLISECONDS)
                             .describeBackup(DescribeBackupRequest.getDefaultInstance()));
             try {
-                return work.with(BackupServiceGrpc.newBlockingStub(channel));
+                return work.run(BackupServiceGrpc.newBlockingStub(channel));
             } finally {
                 channel.shutdownNow();
             }
@@ -165,10 +165,10 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     /** Runs the job, and turns a backup or gRPC failure into a {@link CommandException}. */
-    static <T> T told(Job<T> job) throws IOException {
+    static <T> T translateErrors(Job<T> job) throws IOException {
         try {
             return job.run();
-        } catch (BackupFailure e) {
+        } catch (BackupException e) {
             throw new CommandException(
                     e.stale() ? ExitCode.UNAVAILABLE : ExitCode.REFUSED, String.valueOf(e.getMessage()));
         } catch (StatusRuntimeException e) {
@@ -179,8 +179,8 @@ public final class BackupCommand implements Callable<Integer> {
                 case DEADLINE_EXCEEDED -> ExitCode.UNKNOWN;
                 default -> ExitCode.FAILED;
             };
-            String said = e.getStatus().getDescription();
-            throw new CommandException(code, said == null ? e.getStatus().toString() : said);
+            String description = e.getStatus().getDescription();
+            throw new CommandException(code, description == null ? e.getStatus().toString() : description);
         }
     }
 }

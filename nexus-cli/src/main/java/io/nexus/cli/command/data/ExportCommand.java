@@ -13,8 +13,8 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.transfer.AllocationPages;
-import io.nexus.cli.transfer.Export;
-import io.nexus.cli.transfer.WholeFile;
+import io.nexus.cli.transfer.AtomicFile;
+import io.nexus.cli.transfer.ExportWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  nexus export --to nexus.jsonl", "  nexus export --pool homes --format csv"})
 public final class ExportCommand implements Callable<Integer> {
-    private static final int CATALOGUE = 0;
+    private static final int CATALOGUE_SEGMENT = 0;
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
@@ -58,13 +58,13 @@ public final class ExportCommand implements Callable<Integer> {
             paramLabel = "FORMAT",
             defaultValue = "jsonl",
             description = "Output format: jsonl or csv. Default: ${DEFAULT-VALUE}.")
-    Export.Format format = Export.Format.jsonl;
+    ExportWriter.Format format = ExportWriter.Format.jsonl;
 
     @ArgGroup
-    Only only = new Only();
+    KindFilter filter = new KindFilter();
 
     /** The mutually exclusive options that restrict the export to one kind of row. */
-    static final class Only {
+    static final class KindFilter {
         @Option(names = "--pools-only", description = "Export only pools.")
         boolean pools;
 
@@ -72,14 +72,16 @@ public final class ExportCommand implements Callable<Integer> {
         boolean reservations;
 
         /** Returns the kind of row for a CSV file or a restricted export. */
-        private Export.Kind kind() {
-            return pools ? Export.Kind.POOL : reservations ? Export.Kind.RESERVATION : Export.Kind.ALLOCATION;
+        private ExportWriter.Kind kind() {
+            return pools
+                    ? ExportWriter.Kind.POOL
+                    : reservations ? ExportWriter.Kind.RESERVATION : ExportWriter.Kind.ALLOCATION;
         }
     }
 
-    private boolean has(Export.Kind kind) {
-        boolean isAll = format == Export.Format.jsonl && !only.pools && !only.reservations;
-        return isAll || kind == only.kind();
+    private boolean includes(ExportWriter.Kind kind) {
+        boolean isAll = format == ExportWriter.Format.jsonl && !filter.pools && !filter.reservations;
+        return isAll || kind == filter.kind();
     }
 
     @Option(
@@ -100,27 +102,27 @@ public final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (NexusClient client = cluster.client()) {
-            List<Pool> chosen = chosen(client);
+            List<Pool> selected = selectPools(client);
             if (to == null) {
-                write(client, chosen, cluster.out(), null);
+                write(client, selected, cluster.out(), null);
                 cluster.flush();
             } else {
-                long allocated = chosen.stream().mapToLong(Pool::getAllocated).sum();
+                long allocated = selected.stream().mapToLong(Pool::getAllocated).sum();
                 boolean terminal = System.console() != null;
                 ProgressBar bar = new ProgressBar(
                         cluster.err(),
                         terminal,
                         "export",
-                        chosen.size() + (has(Export.Kind.ALLOCATION) ? allocated : 0));
-                WholeFile.write(to, out -> write(client, chosen, out, bar));
+                        selected.size() + (includes(ExportWriter.Kind.ALLOCATION) ? allocated : 0));
+                AtomicFile.write(to, out -> write(client, selected, out, bar));
             }
         }
         return 0;
     }
 
-    private List<Pool> chosen(NexusClient client) {
-        ListPoolsResponse answer = Responses.await(client.listPools(""));
-        List<Pool> all = answer.getPoolsList();
+    private List<Pool> selectPools(NexusClient client) {
+        ListPoolsResponse response = Responses.await(client.listPools(""));
+        List<Pool> all = response.getPoolsList();
         List<Pool> found = all.stream()
                 .filter(pool -> pools.isEmpty() || pools.contains(pool.getSpec().getId()))
                 .toList();
@@ -130,16 +132,17 @@ public final class ExportCommand implements Callable<Integer> {
             }
         }
         Set<Integer> segments = found.stream().map(Pool::getSegment).collect(Collectors.toSet());
-        requireFresh(answer.getAsOfList().stream()
-                .filter(one -> one.getSegment() == CATALOGUE || segments.contains(one.getSegment()))
+        requireFresh(response.getAsOfList().stream()
+                .filter(position ->
+                        position.getSegment() == CATALOGUE_SEGMENT || segments.contains(position.getSegment()))
                 .toList());
         return found;
     }
 
     /** Keeps a starting or partitioned node from replacing a good export with incomplete data. */
     private void requireFresh(List<AsOf> asOf) {
-        for (AsOf one : asOf) {
-            long millis = one.getStalenessMs();
+        for (AsOf position : asOf) {
+            long millis = position.getStalenessMs();
             if (maxAgeSeconds > 0 && (millis < 0 || millis > TimeUnit.SECONDS.toMillis(maxAgeSeconds))) {
                 throw new CommandException(
                         ExitCode.UNAVAILABLE,
@@ -149,30 +152,30 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private void write(NexusClient client, List<Pool> chosen, PrintWriter out, @Nullable ProgressBar bar) {
-        Export export = new Export(out, format);
-        export.head(only.kind());
-        if (has(Export.Kind.POOL)) {
-            chosen.forEach(pool -> export.pool(pool.getSpec()));
+    private void write(NexusClient client, List<Pool> selected, PrintWriter out, @Nullable ProgressBar bar) {
+        ExportWriter export = new ExportWriter(out, format);
+        export.header(filter.kind());
+        if (includes(ExportWriter.Kind.POOL)) {
+            selected.forEach(pool -> export.pool(pool.getSpec()));
         }
-        if (has(Export.Kind.RESERVATION)) {
-            for (Pool pool : chosen) {
+        if (includes(ExportWriter.Kind.RESERVATION)) {
+            for (Pool pool : selected) {
                 String id = pool.getSpec().getId();
                 Responses.await(client.reservations().list(id))
                         .getReservationsList()
                         .forEach(row -> export.reservation(id, row));
             }
         }
-        if (has(Export.Kind.ALLOCATION)) {
+        if (includes(ExportWriter.Kind.ALLOCATION)) {
             AllocationPages pages = new AllocationPages(client);
-            for (Pool pool : chosen) {
+            for (Pool pool : selected) {
                 ListAllocationsRequest all = ListAllocationsRequest.newBuilder()
                         .setPoolId(pool.getSpec().getId())
                         .build();
-                ListAllocationsResponse last = pages.each(all, 0, row -> {
+                ListAllocationsResponse last = pages.forEach(all, 0, row -> {
                     export.allocation(row);
                     if (bar != null) {
-                        bar.at(export.lines(), rate(export.lines(), bar));
+                        bar.update(export.lines(), rate(export.lines(), bar));
                     }
                 });
                 requireFresh(last.getAsOfList());

@@ -11,6 +11,7 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
+import io.nexus.cli.transfer.AtomicFile;
 import io.nexus.cli.transfer.ImportFile;
 import io.nexus.cli.transfer.ImportPlan;
 import io.nexus.cli.transfer.ImportRow;
@@ -18,7 +19,6 @@ import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.ImportRun;
 import io.nexus.cli.transfer.PoolPlan;
 import io.nexus.cli.transfer.ReservationPlan;
-import io.nexus.cli.transfer.WholeFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {"  nexus import nexus.jsonl", "  nexus import leases.csv --pool homes --zone UTC --apply"})
 public final class ImportCommand implements Callable<Integer> {
-    private static final int PROBLEMS_SHOWN = 20;
+    private static final int MAX_PROBLEMS_SHOWN = 20;
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
@@ -113,32 +113,32 @@ public final class ImportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         try (NexusClient client = cluster.client()) {
             Map<String, PoolSpec> existing = new TreeMap<>();
-            for (Pool known : Responses.await(client.listPools("")).getPoolsList()) {
-                existing.put(known.getSpec().getId(), known.getSpec());
+            for (Pool existingPool : Responses.await(client.listPools("")).getPoolsList()) {
+                existing.put(existingPool.getSpec().getId(), existingPool.getSpec());
             }
-            ImportFile read = read(existing);
-            ImportPlan plan = new ImportPlan(read.rows());
-            PoolPlan pools = new PoolPlan(read.pools().values(), existing, drain);
+            ImportFile input = read(existing);
+            ImportPlan plan = new ImportPlan(input.rows());
+            PoolPlan pools = new PoolPlan(input.pools().values(), existing, drain);
             compare(client, plan, existing);
-            ReservationPlan reserved = read.reservations();
+            ReservationPlan reserved = input.reservations();
             reserved.compare(client, existing.keySet());
             if (apply) {
                 pools.create(client);
                 reserved.apply(client);
-                give(client, read.rows());
+                allocate(client, input.rows());
                 pools.drain(client);
             }
-            return report(read, pools, reserved, plan);
+            return report(input, pools, reserved, plan);
         }
     }
 
     private ImportFile read(Map<String, PoolSpec> existing) throws IOException {
-        ImportFile read =
+        ImportFile input =
                 new ImportFile(new ImportFile.Settings(columns, pool, skipFree, reservations, zone), existing);
         try (InputStream bytes = file.equals("-") ? System.in : Files.newInputStream(Path.of(file));
                 BufferedReader in = new BufferedReader(new InputStreamReader(
                         bytes, StandardCharsets.UTF_8.newDecoder()))) { // Rejects malformed input.
-            read.read(in);
+            input.read(in);
         } catch (CharacterCodingException e) {
             throw new CommandException(
                     ExitCode.USAGE,
@@ -147,52 +147,52 @@ public final class ImportCommand implements Callable<Integer> {
         } catch (java.nio.file.NoSuchFileException e) {
             throw new CommandException(ExitCode.USAGE, "The file " + file + " does not exist.");
         }
-        if (read.problemCount() > 0) {
-            read.problems().stream()
-                    .limit(PROBLEMS_SHOWN)
+        if (input.problemCount() > 0) {
+            input.problems().stream()
+                    .limit(MAX_PROBLEMS_SHOWN)
                     .forEach(problem -> cluster.err().println(problem));
             throw new CommandException(
                     ExitCode.USAGE,
-                    "The file has " + Plurals.count(read.problemCount(), "invalid line")
+                    "The file has " + Plurals.count(input.problemCount(), "invalid line")
                             + ", so nothing was imported.");
         }
-        return read;
+        return input;
     }
 
     private void compare(NexusClient client, ImportPlan plan, Map<String, PoolSpec> existing) {
-        long there = 0;
-        for (Pool known : Responses.await(client.listPools("")).getPoolsList()) {
-            there += plan.pools().contains(known.getSpec().getId()) ? known.getAllocated() : 0;
+        long existingCount = 0;
+        for (Pool existingPool : Responses.await(client.listPools("")).getPoolsList()) {
+            existingCount += plan.pools().contains(existingPool.getSpec().getId()) ? existingPool.getAllocated() : 0;
         }
-        ProgressBar bar = new ProgressBar(cluster.err(), System.console() != null, "compare", there);
+        ProgressBar bar = new ProgressBar(cluster.err(), System.console() != null, "compare", existingCount);
         plan.compare(
                 client,
                 existing.keySet(),
                 Instant.now().getEpochSecond(),
-                count -> bar.at(count, ExportCommand.rate(count, bar)));
+                count -> bar.update(count, ExportCommand.rate(count, bar)));
         bar.done("");
     }
 
-    private void give(NexusClient client, List<ImportRow> rows) {
-        long wanted = rows.stream().filter(row -> row.state() == State.NEW).count();
-        ProgressBar bar = new ProgressBar(cluster.err(), System.console() != null, "import", wanted);
+    private void allocate(NexusClient client, List<ImportRow> rows) {
+        long newCount = rows.stream().filter(row -> row.state() == State.NEW).count();
+        ProgressBar bar = new ProgressBar(cluster.err(), System.console() != null, "import", newCount);
         new ImportRun(client, InstantSource.system(), Math.max(1, inFlight))
-                .run(rows, count -> bar.at(count, ExportCommand.rate(count, bar)));
-        bar.done(ExportCommand.rate(wanted, bar));
+                .run(rows, count -> bar.update(count, ExportCommand.rate(count, bar)));
+        bar.done(ExportCommand.rate(newCount, bar));
     }
 
-    private int report(ImportFile read, PoolPlan pools, ReservationPlan reserved, ImportPlan plan) throws IOException {
+    private int report(ImportFile input, PoolPlan pools, ReservationPlan reserved, ImportPlan plan) throws IOException {
         Map<State, Long> counts = plan.counts();
         cluster.show(new Table("", apply ? "IMPORTED" : "NEW", "UNCHANGED", "CONFLICTING", "ENDED")
                 .row(
                         "pools",
-                        pools.fresh() + pools.drained(),
+                        pools.newCount() + pools.drainCount(),
                         pools.unchanged(),
                         pools.conflicts().size(),
                         0)
                 .row(
                         "reservations",
-                        reserved.fresh(),
+                        reserved.newCount(),
                         reserved.unchanged(),
                         reserved.conflicts().size(),
                         0)
@@ -202,14 +202,14 @@ public final class ImportCommand implements Callable<Integer> {
                         counts.getOrDefault(State.UNCHANGED, 0L),
                         counts.getOrDefault(State.CONFLICTING, 0L),
                         counts.getOrDefault(State.ENDED, 0L)));
-        if (read.skipped() > 0) {
-            cluster.print("Skipped " + Plurals.count(read.skipped(), "row") + " without a subscriber.");
+        if (input.skipped() > 0) {
+            cluster.print("Skipped " + Plurals.count(input.skipped(), "row") + " without a subscriber.");
         }
         pools.conflicts().forEach(cluster::print);
-        reserved.conflicts().stream().limit(PROBLEMS_SHOWN).forEach(cluster::print);
+        reserved.conflicts().stream().limit(MAX_PROBLEMS_SHOWN).forEach(cluster::print);
         boolean isConflict = counts.getOrDefault(State.CONFLICTING, 0L) > 0;
         if (isConflict) {
-            writeConflicts(read.rows());
+            writeConflicts(input.rows());
         }
         if (!apply) {
             cluster.print("Nothing was changed. Add --apply to import the new rows.");
@@ -223,14 +223,14 @@ public final class ImportCommand implements Callable<Integer> {
 
     private void writeConflicts(List<ImportRow> rows) throws IOException {
         Path to = conflicts != null ? conflicts : Path.of((file.equals("-") ? "import" : file) + ".conflicts.csv");
-        WholeFile.write(to, out -> {
+        AtomicFile.write(to, out -> {
             out.println("line,pool_id,subscriber_id,ip,reason,detail");
             rows.stream()
                     .filter(row -> row.state() == State.CONFLICTING)
                     .forEach(row -> out.println(CsvLine.of(List.of(
                             Long.toString(row.line()),
-                            row.wanted().getPoolId(),
-                            row.wanted().getSubscriberId(),
+                            row.allocation().getPoolId(),
+                            row.allocation().getSubscriberId(),
                             row.address(),
                             row.reason(),
                             row.detail()))));

@@ -53,7 +53,7 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--again",
             description = "Resume an interrupted restore, or merge into existing pools and report the conflicts.")
-    boolean again;
+    boolean merge;
 
     @Option(
             names = "--lost-records",
@@ -78,33 +78,33 @@ public final class RestoreCommand implements Callable<Integer> {
                     ExitCode.USAGE, "--lost-records restores only records and cannot be combined with --pool.");
         }
         Path from = Objects.requireNonNull(directory);
-        BackupChain backup = BackupCommand.told(() -> {
+        BackupChain backup = BackupCommand.translateErrors(() -> {
             BackupChain chain = BackupChain.open(from);
             chain.verify();
             return chain;
         });
         if (check) {
-            printWhole(backup);
+            printVerified(backup);
             return ExitCode.OK.code();
         }
-        RestoreRun.Terms terms = new RestoreRun.Terms(pool, again, lostRecords);
-        BackupCommand.Bar bar = new BackupCommand.Bar(server, "restore");
-        try (ConflictFile leftOut = leftOut(from)) {
-            RestoreRun.Result result =
-                    BackupCommand.on(server, node -> new RestoreRun(node, backup, terms, bar, leftOut).run());
+        RestoreRun.Options options = new RestoreRun.Options(pool, merge, lostRecords);
+        BackupCommand.LazyProgressBar bar = new BackupCommand.LazyProgressBar(server, "restore");
+        try (ConflictFile conflictFile = openConflictFile(from)) {
+            RestoreRun.Result result = BackupCommand.withNode(
+                    server, node -> new RestoreRun(node, backup, options, bar, conflictFile).run());
             if (server.json()) {
-                printJson(result, leftOut);
+                printJson(result, conflictFile);
             } else {
-                print(result, leftOut);
+                print(result, conflictFile);
             }
-            return leftOut.count() + result.earlier() == 0 ? ExitCode.OK.code() : ExitCode.REFUSED.code();
+            return conflictFile.count() + result.earlierConflicts() == 0 ? ExitCode.OK.code() : ExitCode.REFUSED.code();
         }
     }
 
     /** Opens the conflict file before the restore starts, because a conflict that cannot be written would be lost. */
-    private ConflictFile leftOut(Path from) {
-        Path whole = from.toAbsolutePath().normalize();
-        Path file = conflicts != null ? conflicts : whole.resolveSibling(whole.getFileName() + ".conflicts.csv");
+    private ConflictFile openConflictFile(Path from) {
+        Path absolute = from.toAbsolutePath().normalize();
+        Path file = conflicts != null ? conflicts : absolute.resolveSibling(absolute.getFileName() + ".conflicts.csv");
         try {
             return new ConflictFile(file);
         } catch (IOException e) {
@@ -113,7 +113,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private void printWhole(BackupChain backup) {
+    private void printVerified(BackupChain backup) {
         String cluster = backup.manifest().cluster();
         String madeAt = backup.manifest().madeAt();
         if (server.json()) {
@@ -129,19 +129,21 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private void printJson(RestoreRun.Result result, ConflictFile leftOut) {
+    private void printJson(RestoreRun.Result result, ConflictFile conflictFile) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("pools", result.pools());
-        json.put("pools_known", result.known());
+        json.put("pools_known", result.alreadyRestored());
         json.put("rows", result.rows());
         json.put("records", result.records());
-        json.put("conflicts", leftOut.count());
-        json.put("conflicts_before", result.earlier());
-        json.put("conflicts_file", leftOut.count() == 0 ? "" : leftOut.path().toString());
+        json.put("conflicts", conflictFile.count());
+        json.put("conflicts_before", result.earlierConflicts());
+        json.put(
+                "conflicts_file",
+                conflictFile.count() == 0 ? "" : conflictFile.path().toString());
         server.print(JsonOutput.write(json));
     }
 
-    private void print(RestoreRun.Result result, ConflictFile leftOut) {
+    private void print(RestoreRun.Result result, ConflictFile conflictFile) {
         String records = Plurals.count(result.records(), "record");
         server.print(
                 lostRecords
@@ -149,23 +151,23 @@ public final class RestoreCommand implements Callable<Integer> {
                         : "Restored " + Plurals.count(result.pools(), "pool") + ", "
                                 + Plurals.count(result.rows(), "row")
                                 + " (allocations, holds, reservations and history) and " + records + ".");
-        if (result.known() > 0) {
-            server.print("This includes " + Plurals.count(result.known(), "pool")
+        if (result.alreadyRestored() > 0) {
+            server.print("This includes " + Plurals.count(result.alreadyRestored(), "pool")
                     + " that an earlier run had already restored from this backup.");
         }
-        if (result.earlier() > 0) {
-            server.print("Earlier runs reported " + Plurals.count(result.earlier(), "conflict") + " in "
-                    + leftOut.path().getFileName() + " on the machines where they ran.");
+        if (result.earlierConflicts() > 0) {
+            server.print("Earlier runs reported " + Plurals.count(result.earlierConflicts(), "conflict") + " in "
+                    + conflictFile.path().getFileName() + " on the machines where they ran.");
         }
-        if (leftOut.count() == 0) {
+        if (conflictFile.count() == 0) {
             return;
         }
-        server.print("Skipped " + Plurals.count(leftOut.count(), "item") + " in conflict with newer data:");
+        server.print("Skipped " + Plurals.count(conflictFile.count(), "item") + " in conflict with newer data:");
         Table table = new Table("WHAT", "SUBSCRIBER", "WHY");
-        for (RestoreConflict conflict : leftOut.first()) {
+        for (RestoreConflict conflict : conflictFile.first()) {
             table.row(conflict.getWhat(), conflict.getSubscriberId(), conflict.getWhy());
         }
         server.show(table);
-        server.print("The full list is in " + leftOut.path());
+        server.print("The full list is in " + conflictFile.path());
     }
 }

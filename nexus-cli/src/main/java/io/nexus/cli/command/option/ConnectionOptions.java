@@ -17,7 +17,7 @@ public abstract class ConnectionOptions {
     @Option(
             names = {"-s", "--server"},
             split = ",",
-            converter = NodeAddress.class,
+            converter = NodeAddressConverter.class,
             paramLabel = "HOST:PORT",
             defaultValue = "${env:NEXUS_SERVER:-127.0.0.1:9000}",
             description = "gRPC addresses of one or more nodes, tried in order. Default: $NEXUS_SERVER or"

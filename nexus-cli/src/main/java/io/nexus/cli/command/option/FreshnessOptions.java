@@ -11,23 +11,23 @@ public final class FreshnessOptions {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            converter = NonEmptyText.class,
+            converter = NonEmptyConverter.class,
             description = "Consistency token of a write that the result must include.")
     String token = "";
 
     @Option(
             names = "--max-staleness",
             paramLabel = "MS",
-            converter = Millis.class,
+            converter = StalenessConverter.class,
             description =
                     "Maximum staleness in milliseconds. The node asks the leader if its own replica may be older.")
     long maxStalenessMillis;
 
     @Option(names = "--owner", description = "Make a linearizable read at the segment's leader.")
-    boolean owner;
+    boolean linearizable;
 
     /** Parses a staleness bound. It rejects 0, which the API reads as no bound. */
-    static final class Millis implements ITypeConverter<Long> {
+    static final class StalenessConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
             if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) == 0) {
@@ -39,6 +39,6 @@ public final class FreshnessOptions {
     }
 
     public Consistency consistency() {
-        return new ReadAt(token, maxStalenessMillis, owner).consistency();
+        return new ReadAt(token, maxStalenessMillis, linearizable).consistency();
     }
 }

@@ -17,7 +17,7 @@ public final class NodeChannel {
      */
     private static final long KEEP_ALIVE_SECONDS = 35;
 
-    private static final long SILENCE_SECONDS = 10;
+    private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 10;
 
     private NodeChannel() {}
 
@@ -26,21 +26,21 @@ public final class NodeChannel {
                 .usePlaintext()
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(SILENCE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .build();
     }
 
     /**
      * Opens a channel to the first node that responds, or throws the last failure.
      *
-     * @param firstCall probes a node; it must be read-only and have a deadline
+     * @param probe probes a node; it must be read-only and have a deadline
      */
-    public static ManagedChannel open(List<String> addresses, Consumer<ManagedChannel> firstCall) {
+    public static ManagedChannel open(List<String> addresses, Consumer<ManagedChannel> probe) {
         StatusRuntimeException last = null;
         for (String address : addresses) {
             ManagedChannel channel = open(address);
             try {
-                firstCall.accept(channel);
+                probe.accept(channel);
                 return channel;
             } catch (StatusRuntimeException e) {
                 channel.shutdownNow();

@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 public record NodeNames(Map<String, String> byId) {
     public static NodeNames of(StatusResponse status) {
         return new NodeNames(status.getNodesList().stream()
-                .collect(Collectors.toMap(NodeStatus::getNodeId, NodeStatus::getName, (name, again) -> name)));
+                .collect(Collectors.toMap(NodeStatus::getNodeId, NodeStatus::getName, (name, duplicate) -> name)));
     }
 
     /** Fetches the names from a node, and returns an empty mapping if that fails. Blocks. */
-    public static NodeNames ask(NexusClient client) {
+    public static NodeNames fetch(NexusClient client) {
         try {
             return of(client.status().join());
         } catch (CompletionException unknown) {

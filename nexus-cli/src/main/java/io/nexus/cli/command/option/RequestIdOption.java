@@ -8,12 +8,12 @@ public final class RequestIdOption {
     @Option(
             names = "--request-id",
             paramLabel = "ID",
-            converter = NonEmptyText.class,
+            converter = NonEmptyConverter.class,
             description = "Request id of an earlier run, to retry it without a second effect. Default: a new id.")
     public String id = "";
 
     /** Sets the id in a request. The client library chooses one if the option is missing. */
-    public <Q> Q on(Q request) {
+    public <Q> Q applyTo(Q request) {
         return RetryFields.withRequestId(request, id);
     }
 }

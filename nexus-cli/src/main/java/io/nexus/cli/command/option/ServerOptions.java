@@ -46,7 +46,7 @@ public final class ServerOptions extends ConnectionOptions {
     /** Fetches the node names. This costs an extra call, so JSON output does not use it. */
     public NodeNames names() {
         try (NexusClient client = client(servers)) {
-            return NodeNames.ask(client);
+            return NodeNames.fetch(client);
         }
     }
 

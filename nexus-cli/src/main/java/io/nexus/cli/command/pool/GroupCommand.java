@@ -62,7 +62,7 @@ public final class GroupCommand {
             show(
                     server,
                     server.call(client -> client.catalogue()
-                            .createGroup(requestId.on(CreateGroupRequest.newBuilder()
+                            .createGroup(requestId.applyTo(CreateGroupRequest.newBuilder()
                                     .setId(id)
                                     .addAllPools(pools)
                                     .build()))));
@@ -171,7 +171,7 @@ public final class GroupCommand {
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             }
-            show(server, server.call(client -> client.catalogue().updateGroup(requestId.on(request.build()))));
+            show(server, server.call(client -> client.catalogue().updateGroup(requestId.applyTo(request.build()))));
             return 0;
         }
     }
@@ -194,7 +194,7 @@ public final class GroupCommand {
         @Override
         public Integer call() {
             var response = server.call(client -> client.catalogue()
-                    .deleteGroup(requestId.on(
+                    .deleteGroup(requestId.applyTo(
                             DeleteGroupRequest.newBuilder().setId(id).build())));
             if (server.json()) {
                 server.show(response);
@@ -218,10 +218,10 @@ public final class GroupCommand {
                         group.getAllocated() + " of " + group.getSize() + " (" + percent(group.getUtilization()) + ")")
                 .row("revision", group.getRevision())
                 .row("home", "segment " + group.getHome());
-        int place = 1;
+        int rank = 1;
         for (Pool pool : group.getMembersList()) {
             table.row(
-                    place++ + ". " + pool.getSpec().getId(),
+                    rank++ + ". " + pool.getSpec().getId(),
                     pool.getAllocated() + " of " + pool.getSize() + " (" + percent(pool.getUtilization())
                             + "), segment " + pool.getSegment());
         }
@@ -231,7 +231,7 @@ public final class GroupCommand {
         server.show(table);
     }
 
-    private static String percent(double share) {
-        return String.format(Locale.ROOT, "%.1f %%", share * 100);
+    private static String percent(double fraction) {
+        return String.format(Locale.ROOT, "%.1f %%", fraction * 100);
     }
 }

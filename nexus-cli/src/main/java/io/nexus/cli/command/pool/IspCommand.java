@@ -202,7 +202,7 @@ public final class IspCommand {
 
         @Override
         public Integer call() {
-            Isp before = replace ? DEFAULTS : known();
+            Isp before = replace ? DEFAULTS : current();
             Isp.Builder isp = before.toBuilder().setId(id);
             if (name != null) {
                 isp.setName(name);
@@ -211,10 +211,10 @@ public final class IspCommand {
                 isp.setRealm(realm);
             }
             if (pools != null) {
-                isp.clearPools().addAllPools(present(pools));
+                isp.clearPools().addAllPools(nonBlank(pools));
             }
             if (dns != null) {
-                isp.clearDns().addAllDns(present(dns));
+                isp.clearDns().addAllDns(nonBlank(dns));
             }
             if (radius != null) {
                 isp.clearRadiusAttributes().putAllRadiusAttributes(new LinkedHashMap<>(radius));
@@ -231,7 +231,8 @@ public final class IspCommand {
             } else if (!replace) {
                 request.setIfRevision(before.getRevision()); // Do not overwrite a concurrent change.
             }
-            PutIspResponse response = server.call(client -> client.catalogue().putIsp(requestId.on(request.build())));
+            PutIspResponse response =
+                    server.call(client -> client.catalogue().putIsp(requestId.applyTo(request.build())));
             boolean needsPolicies = secondLine == SecondLine.reject || partialLogin == PartialLogin.admit;
             if (needsPolicies && response.getIsp().getSecondLine().isEmpty()) {
                 throw new CommandException(
@@ -247,7 +248,7 @@ public final class IspCommand {
             return 0;
         }
 
-        private Isp known() {
+        private Isp current() {
             ListIspsResponse all = server.call(client -> client.catalogue().listIsps());
             return all.getIspsList().stream()
                     .filter(isp -> isp.getId().equals(id))
@@ -281,7 +282,7 @@ public final class IspCommand {
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             }
-            var response = server.call(client -> client.catalogue().deleteIsp(requestId.on(request.build())));
+            var response = server.call(client -> client.catalogue().deleteIsp(requestId.applyTo(request.build())));
             if (server.json()) {
                 server.show(response);
             } else {
@@ -291,7 +292,7 @@ public final class IspCommand {
         }
     }
 
-    private static List<String> present(List<String> values) {
+    private static List<String> nonBlank(List<String> values) {
         return values.stream().filter(value -> !value.isBlank()).toList();
     }
 

@@ -90,7 +90,7 @@ final class LeasePolicyOptions {
     @Nullable
     Integer hysteresis;
 
-    PoolSpec.Builder putTo(PoolSpec.Builder spec) {
+    PoolSpec.Builder applyTo(PoolSpec.Builder spec) {
         if (policy != null) {
             spec.setPolicy(AllocPolicy.valueOf("ALLOC_POLICY_" + policy.name().toUpperCase(Locale.ROOT)));
         }
@@ -132,7 +132,7 @@ final class LeasePolicyOptions {
     }
 
     /** Returns the API names of the fields that the command line sets. */
-    List<String> given() {
+    List<String> specifiedFields() {
         List<String> fields = new ArrayList<>();
         add(fields, "policy", policy);
         add(fields, "hold_policy", holdPolicy);

@@ -38,7 +38,7 @@ final class PoolAddressOptions {
     @Nullable
     String radiusAttribute;
 
-    PoolSpec.Builder putTo(PoolSpec.Builder spec) {
+    PoolSpec.Builder applyTo(PoolSpec.Builder spec) {
         if (range != null) {
             spec.setRange(range);
         }
@@ -49,7 +49,7 @@ final class PoolAddressOptions {
     }
 
     /** Returns the API names of the fields that the command line sets. */
-    List<String> given() {
+    List<String> specifiedFields() {
         List<String> fields = new ArrayList<>();
         if (range != null) {
             fields.add("range");
@@ -64,10 +64,10 @@ final class PoolAddressOptions {
     }
 
     /** A level-0 build skips protobuf fields that it does not know, and creates the pool without them. */
-    static void requireApplied(PoolSpec asked, PoolSpec created) {
-        if ((!asked.getRange().isEmpty() && created.getRange().isEmpty())
-                || (asked.getAllAddresses() && !created.getAllAddresses())
-                || (!asked.getRadiusAttribute().isEmpty()
+    static void requireApplied(PoolSpec requested, PoolSpec created) {
+        if ((!requested.getRange().isEmpty() && created.getRange().isEmpty())
+                || (requested.getAllAddresses() && !created.getAllAddresses())
+                || (!requested.getRadiusAttribute().isEmpty()
                         && created.getRadiusAttribute().isEmpty())) {
             throw new CommandException(
                     ExitCode.REFUSED,

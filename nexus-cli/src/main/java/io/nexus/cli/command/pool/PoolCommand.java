@@ -123,7 +123,7 @@ public final class PoolCommand {
         String node = "";
 
         @Mixin
-        LeasePolicyOptions terms = new LeasePolicyOptions();
+        LeasePolicyOptions leasePolicy = new LeasePolicyOptions();
 
         @Override
         public Integer call() {
@@ -131,7 +131,8 @@ public final class PoolCommand {
                 throw new CommandException(
                         ExitCode.USAGE, "Missing required option: '--cidr=CIDR' or '--range=FIRST-LAST'");
             }
-            PoolSpec spec = terms.putTo(addresses.putTo(PoolSpec.newBuilder()))
+            PoolSpec spec = leasePolicy
+                    .applyTo(addresses.applyTo(PoolSpec.newBuilder()))
                     .setId(id)
                     .setCidr(cidr)
                     .setPrefixLength(prefixLength)
@@ -145,7 +146,7 @@ public final class PoolCommand {
                     .build();
             CreatePoolRequest request =
                     CreatePoolRequest.newBuilder().setSpec(spec).setNode(node).build();
-            Pool pool = server.call(client -> client.createPool(requestId.on(request)));
+            Pool pool = server.call(client -> client.createPool(requestId.applyTo(request)));
             PoolAddressOptions.requireApplied(spec, pool.getSpec());
             show(server, pool);
             return 0;
@@ -235,7 +236,7 @@ public final class PoolCommand {
                         "owner",
                         pool.getOwner().isEmpty() ? "unknown" : server.names().of(pool.getOwner()))
                 .row("replicas", replicas(pool))
-                .row("use", use(pool))
+                .row("use", utilization(pool))
                 .row("free", Math.max(0, pool.getSize() - inUse(pool) - pool.getResting()))
                 .row("net rate", rate(pool.getForecast()))
                 .row("forecast", forecast(pool.getForecast()));
@@ -325,7 +326,7 @@ public final class PoolCommand {
                 : "full in about " + left.toMinutes() + " min";
     }
 
-    private static String use(Pool pool) {
+    private static String utilization(Pool pool) {
         return String.format(
                 Locale.ROOT, "%d of %d (%.2f %%)", inUse(pool), pool.getSize(), pool.getUtilization() * 100);
     }

@@ -32,7 +32,7 @@ final class PoolDeleteCommand implements Callable<Integer> {
     public Integer call() {
         try {
             var response = server.call(client -> client.deletePool(
-                    requestId.on(DeletePoolRequest.newBuilder().setId(id).build())));
+                    requestId.applyTo(DeletePoolRequest.newBuilder().setId(id).build())));
             if (server.json()) {
                 server.show(response);
             } else {
@@ -40,7 +40,7 @@ final class PoolDeleteCommand implements Callable<Integer> {
             }
             return 0;
         } catch (NexusClientException refused) {
-            String next = refused.reason().equals("POOL_IN_USE") ? emptying() : "";
+            String next = refused.reason().equals("POOL_IN_USE") ? emptyingSteps() : "";
             if (next.isEmpty()) {
                 throw refused;
             }
@@ -50,7 +50,7 @@ final class PoolDeleteCommand implements Callable<Integer> {
     }
 
     /** Returns the steps that empty the pool, or "" if the pool is empty or cannot be read. */
-    private String emptying() {
+    private String emptyingSteps() {
         Pool pool;
         try {
             pool = server.call(client -> client.getPool(id));

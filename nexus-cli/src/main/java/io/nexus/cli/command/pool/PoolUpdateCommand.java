@@ -75,14 +75,14 @@ final class PoolUpdateCommand implements Callable<Integer> {
     Boolean drain;
 
     @Mixin
-    LeasePolicyOptions terms = new LeasePolicyOptions();
+    LeasePolicyOptions leasePolicy = new LeasePolicyOptions();
 
     @Override
     public Integer call() {
-        List<String> fields = new ArrayList<>(terms.given());
-        fields.addAll(addresses.given());
+        List<String> fields = new ArrayList<>(leasePolicy.specifiedFields());
+        fields.addAll(addresses.specifiedFields());
         PoolSpec.Builder spec =
-                terms.putTo(addresses.putTo(PoolSpec.newBuilder().setId(id)));
+                leasePolicy.applyTo(addresses.applyTo(PoolSpec.newBuilder().setId(id)));
         if (cidr != null) {
             spec.setCidr(cidr);
             fields.add("cidr");
@@ -92,11 +92,11 @@ final class PoolUpdateCommand implements Callable<Integer> {
             fields.add("gateway");
         }
         if (exclusions != null) {
-            spec.addAllExclusions(present(exclusions));
+            spec.addAllExclusions(nonBlank(exclusions));
             fields.add("exclusions");
         }
         if (dns != null) {
-            spec.addAllDns(present(dns));
+            spec.addAllDns(nonBlank(dns));
             fields.add("dns");
         }
         if (ttlSeconds != null) {
@@ -115,12 +115,12 @@ final class PoolUpdateCommand implements Callable<Integer> {
                 .setSpec(spec)
                 .addAllFields(fields)
                 .build();
-        Pool pool = server.call(client -> client.updatePool(requestId.on(request)));
+        Pool pool = server.call(client -> client.updatePool(requestId.applyTo(request)));
         PoolCommand.show(server, pool);
         return 0;
     }
 
-    private static List<String> present(List<String> values) {
+    private static List<String> nonBlank(List<String> values) {
         return values.stream().filter(value -> !value.isBlank()).toList();
     }
 }

@@ -51,9 +51,9 @@ public final class ConflictsCommand implements Callable<Integer> {
                     Instant.ofEpochMilli(conflict.getDetectedAtMs()).toString(),
                     conflict.getKind(),
                     conflict.getId(),
-                    RecordVerbs.updated(conflict.getKept()),
+                    RecordSubcommands.updated(conflict.getKept()),
                     names.of(conflict.getKept().getNodeId()),
-                    RecordVerbs.updated(conflict.getLost()),
+                    RecordSubcommands.updated(conflict.getLost()),
                     names.of(conflict.getLost().getNodeId()),
                     conflict.getLostValue().isEmpty() ? "(deleted)" : conflict.getLostValue());
         }

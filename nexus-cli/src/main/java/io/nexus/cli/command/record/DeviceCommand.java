@@ -26,7 +26,7 @@ public final class DeviceCommand {
             description = "Show a device record.",
             footerHeading = "%nExamples:%n",
             footer = {"  nexus device get ont-17"})
-    static final class Get extends RecordVerbs.Get<Device> {
+    static final class Get extends RecordSubcommands.Get<Device> {
         @Override
         RecordType<Device> type() {
             return RecordType.DEVICE;
@@ -41,7 +41,7 @@ public final class DeviceCommand {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus device set ont-17 --serial ALCL1234 --subscriber jane"})
-    static final class SetFields extends RecordVerbs.SetFields<Device> {
+    static final class SetFields extends RecordSubcommands.SetFields<Device> {
         @Option(names = "--serial", paramLabel = "TEXT", description = "Serial number.")
         @Nullable
         String serial;
@@ -79,16 +79,16 @@ public final class DeviceCommand {
         }
 
         @Override
-        Map<String, Object> given() {
-            Map<String, Object> given = new HashMap<>();
-            put(given, "serial", serial);
-            put(given, "mac", mac);
-            put(given, "model", model);
-            put(given, "site", site);
-            put(given, "firmware", firmware);
-            put(given, "state", state);
-            put(given, "subscriber_id", subscriberId);
-            return given;
+        Map<String, Object> specifiedFields() {
+            Map<String, Object> fields = new HashMap<>();
+            put(fields, "serial", serial);
+            put(fields, "mac", mac);
+            put(fields, "model", model);
+            put(fields, "site", site);
+            put(fields, "firmware", firmware);
+            put(fields, "state", state);
+            put(fields, "subscriber_id", subscriberId);
+            return fields;
         }
     }
 
@@ -97,7 +97,7 @@ public final class DeviceCommand {
             description = "Delete a device record.",
             footerHeading = "%nExamples:%n",
             footer = {"  nexus device delete ont-17"})
-    static final class Delete extends RecordVerbs.Delete<Device> {
+    static final class Delete extends RecordSubcommands.Delete<Device> {
         @Override
         RecordType<Device> type() {
             return RecordType.DEVICE;
@@ -109,7 +109,7 @@ public final class DeviceCommand {
             description = "List device records in id order.",
             footerHeading = "%nExamples:%n",
             footer = {"  nexus device list --prefix ont-"})
-    static final class ListAll extends RecordVerbs.ListAll<Device> {
+    static final class ListAll extends RecordSubcommands.ListAll<Device> {
         @Override
         RecordType<Device> type() {
             return RecordType.DEVICE;

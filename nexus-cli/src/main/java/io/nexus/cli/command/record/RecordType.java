@@ -16,14 +16,14 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Describes one kind of record and its client calls for the generic record subcommands.
  *
- * @param word the name of the kind in commands and output
- * @param blank a record with no fields set
+ * @param name the name of the kind in commands and output
+ * @param empty a record with no fields set
  * @param columns the fields that a list shows besides the id and the update time
  * @param get reads a record by id
  */
 record RecordType<R extends Message>(
-        String word,
-        R blank,
+        String name,
+        R empty,
         List<String> columns,
         Read<String, R> get,
         Write<R, R> put,
@@ -64,17 +64,17 @@ record RecordType<R extends Message>(
 
     @FunctionalInterface
     interface Write<Q, A> {
-        CompletableFuture<A> send(NexusRecords records, Q what, String ifMatch);
+        CompletableFuture<A> send(NexusRecords records, Q request, String ifMatch);
     }
 
     /** Returns the records in a list response. */
-    static List<? extends Message> items(Message answer) {
-        if (answer instanceof ListSubscribersResponse subscribers) {
+    static List<? extends Message> items(Message response) {
+        if (response instanceof ListSubscribersResponse subscribers) {
             return subscribers.getSubscribersList();
         }
-        if (answer instanceof ListSessionsResponse sessions) {
+        if (response instanceof ListSessionsResponse sessions) {
             return sessions.getSessionsList();
         }
-        return ((ListDevicesResponse) answer).getDevicesList();
+        return ((ListDevicesResponse) response).getDevicesList();
     }
 }

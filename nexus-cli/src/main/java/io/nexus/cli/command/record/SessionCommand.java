@@ -29,7 +29,7 @@ public final class SessionCommand {
             description = "Show a session record.",
             footerHeading = "%nExamples:%n",
             footer = {"  nexus session get jane"})
-    static final class Get extends RecordVerbs.Get<SubscriberSession> {
+    static final class Get extends RecordSubcommands.Get<SubscriberSession> {
         @Override
         RecordType<SubscriberSession> type() {
             return RecordType.SESSION;
@@ -44,7 +44,7 @@ public final class SessionCommand {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus session set jane --bng bng-1 --state active"})
-    static final class SetFields extends RecordVerbs.SetFields<SubscriberSession> {
+    static final class SetFields extends RecordSubcommands.SetFields<SubscriberSession> {
         @Option(names = "--session-id", paramLabel = "TEXT", description = "RADIUS Acct-Session-Id.")
         @Nullable
         String sessionId;
@@ -95,20 +95,20 @@ public final class SessionCommand {
         }
 
         @Override
-        Map<String, Object> given() {
-            Map<String, Object> given = new HashMap<>();
-            put(given, "session_id", sessionId);
-            put(given, "bng_id", bngId);
-            put(given, "nas_port", nasPort);
-            put(given, "circuit_id", circuitId);
-            put(given, "mac", mac);
-            put(given, "ip", ip);
-            put(given, "state", state);
-            put(given, "started_at", startedAt);
-            put(given, "last_seen_at", lastSeenAt);
-            put(given, "input_octets", inputOctets);
-            put(given, "output_octets", outputOctets);
-            return given;
+        Map<String, Object> specifiedFields() {
+            Map<String, Object> fields = new HashMap<>();
+            put(fields, "session_id", sessionId);
+            put(fields, "bng_id", bngId);
+            put(fields, "nas_port", nasPort);
+            put(fields, "circuit_id", circuitId);
+            put(fields, "mac", mac);
+            put(fields, "ip", ip);
+            put(fields, "state", state);
+            put(fields, "started_at", startedAt);
+            put(fields, "last_seen_at", lastSeenAt);
+            put(fields, "input_octets", inputOctets);
+            put(fields, "output_octets", outputOctets);
+            return fields;
         }
     }
 
@@ -117,7 +117,7 @@ public final class SessionCommand {
             description = "Delete a session record.",
             footerHeading = "%nExamples:%n",
             footer = {"  nexus session delete jane"})
-    static final class Delete extends RecordVerbs.Delete<SubscriberSession> {
+    static final class Delete extends RecordSubcommands.Delete<SubscriberSession> {
         @Override
         RecordType<SubscriberSession> type() {
             return RecordType.SESSION;
@@ -129,7 +129,7 @@ public final class SessionCommand {
             description = "List session records in id order.",
             footerHeading = "%nExamples:%n",
             footer = {"  nexus session list --limit 20"})
-    static final class ListAll extends RecordVerbs.ListAll<SubscriberSession> {
+    static final class ListAll extends RecordSubcommands.ListAll<SubscriberSession> {
         @Override
         RecordType<SubscriberSession> type() {
             return RecordType.SESSION;

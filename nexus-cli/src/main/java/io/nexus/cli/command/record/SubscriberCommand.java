@@ -27,7 +27,7 @@ public final class SubscriberCommand {
             description = "Show a subscriber record.",
             footerHeading = "%nExamples:%n",
             footer = {"  nexus subscriber get jane"})
-    static final class Get extends RecordVerbs.Get<SubscriberConfig> {
+    static final class Get extends RecordSubcommands.Get<SubscriberConfig> {
         @Override
         RecordType<SubscriberConfig> type() {
             return RecordType.SUBSCRIBER;
@@ -42,7 +42,7 @@ public final class SubscriberCommand {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus subscriber set jane --name Jane --plan gold"})
-    static final class SetFields extends RecordVerbs.SetFields<SubscriberConfig> {
+    static final class SetFields extends RecordSubcommands.SetFields<SubscriberConfig> {
         @Option(names = "--name", paramLabel = "TEXT", description = "Name of the subscriber.")
         @Nullable
         String name;
@@ -94,19 +94,19 @@ public final class SubscriberCommand {
         }
 
         @Override
-        Map<String, Object> given() {
-            Map<String, Object> given = new HashMap<>();
-            put(given, "name", name);
-            put(given, "contact", contact);
-            put(given, "service_plan", servicePlan);
-            put(given, "realm", realm);
-            put(given, "isp_id", ispId);
-            put(given, "circuit_id", circuitId);
-            put(given, "remote_id", remoteId);
-            put(given, "mac", mac);
-            put(given, "status", status);
-            put(given, "options", options.isEmpty() ? null : options);
-            return given;
+        Map<String, Object> specifiedFields() {
+            Map<String, Object> fields = new HashMap<>();
+            put(fields, "name", name);
+            put(fields, "contact", contact);
+            put(fields, "service_plan", servicePlan);
+            put(fields, "realm", realm);
+            put(fields, "isp_id", ispId);
+            put(fields, "circuit_id", circuitId);
+            put(fields, "remote_id", remoteId);
+            put(fields, "mac", mac);
+            put(fields, "status", status);
+            put(fields, "options", options.isEmpty() ? null : options);
+            return fields;
         }
     }
 
@@ -115,7 +115,7 @@ public final class SubscriberCommand {
             description = "Delete a subscriber record.",
             footerHeading = "%nExamples:%n",
             footer = {"  nexus subscriber delete jane"})
-    static final class Delete extends RecordVerbs.Delete<SubscriberConfig> {
+    static final class Delete extends RecordSubcommands.Delete<SubscriberConfig> {
         @Override
         RecordType<SubscriberConfig> type() {
             return RecordType.SUBSCRIBER;
@@ -127,7 +127,7 @@ public final class SubscriberCommand {
             description = "List subscriber records in id order.",
             footerHeading = "%nExamples:%n",
             footer = {"  nexus subscriber list --prefix ja"})
-    static final class ListAll extends RecordVerbs.ListAll<SubscriberConfig> {
+    static final class ListAll extends RecordSubcommands.ListAll<SubscriberConfig> {
         @Override
         RecordType<SubscriberConfig> type() {
             return RecordType.SUBSCRIBER;

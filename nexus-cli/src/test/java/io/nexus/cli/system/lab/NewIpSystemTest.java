@@ -44,7 +44,9 @@ class NewIpSystemTest {
             createPool(first, "on-first", "10.2.0.0/24", first.name());
             createPool(first, "on-moved", "10.2.1.0/24", moved.name());
             allocate(first, REPLICATED_POOLS, "before");
-            assertThat(cluster.awaitLevel(STARTUP)).as("replicas are equal").isTrue();
+            assertThat(cluster.awaitConvergence(STARTUP))
+                    .as("replicas are equal")
+                    .isTrue();
 
             lab.namedNetwork().removeAddress(moved.number());
             moved.process().kill();
@@ -60,7 +62,7 @@ class NewIpSystemTest {
                     .until(() -> LocalCluster.status(moved.process()).getSegmentsList().stream()
                             .anyMatch(segment -> segment.getTerm() > 0));
             long started = System.nanoTime();
-            assertThat(cluster.awaitLevel(RECONNECT))
+            assertThat(cluster.awaitConvergence(RECONNECT))
                     .as("the node has received the Raft logs and the feed")
                     .isTrue();
             System.out.println("[new IP] caught up after " + (System.nanoTime() - started) / 1_000_000 + " ms");
@@ -69,7 +71,7 @@ class NewIpSystemTest {
             putRecord(moved, "returned");
             awaitRecord(moved, "while-away");
             awaitRecord(first, "returned");
-            assertThat(cluster.awaitLevel(RECONNECT))
+            assertThat(cluster.awaitConvergence(RECONNECT))
                     .as("the other nodes follow the feed of the node")
                     .isTrue();
 

@@ -86,7 +86,7 @@ class ElasticSystemTest {
                     .isLessThan(GAP_MILLIS);
         }
         LocalCluster left = new LocalCluster(List.of(nodes.get(1), nodes.get(2), nodes.get(4)));
-        assertThat(left.awaitLevel(READY)).as("the copies are equal").isTrue();
+        assertThat(left.awaitConvergence(READY)).as("the copies are equal").isTrue();
         operator(nodes.get(1)).succeed("verify", "-s", nodes.get(1).grpcAddress());
     }
 

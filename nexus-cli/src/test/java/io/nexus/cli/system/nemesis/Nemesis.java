@@ -177,7 +177,7 @@ final class Nemesis implements AutoCloseable {
         lab.nodes().forEach(scene::bringBack);
         scene.letLoadRun(2000);
         Map<String, List<Op>> histories = checkHistory();
-        if (!lab.cluster().awaitLevel(READY)) {
+        if (!lab.cluster().awaitConvergence(READY)) {
             report.violation("the stores are not equal in the end");
         }
         lab.nodes().forEach(node -> checkEnd(node, histories));

@@ -114,7 +114,9 @@ class PartitionSystemTest {
             createPool(lonePool(node), 1, node.name());
             allocate(node, lonePool(node), "before");
         }
-        assertThat(lab.cluster().awaitLevel(LIMIT)).as("all copies are equal").isTrue();
+        assertThat(lab.cluster().awaitConvergence(LIMIT))
+                .as("all copies are equal")
+                .isTrue();
         for (LabNode alone : lab.nodes()) {
             lab.shape(Shape.halves(lab.size(), Set.of(alone.number())));
             assertEveryNodeKnowsAll();
@@ -177,7 +179,9 @@ class PartitionSystemTest {
                 allocate(lab.node(i % 3), pool, "before-" + i);
             }
         }
-        assertThat(lab.cluster().awaitLevel(LIMIT)).as("all copies are equal").isTrue();
+        assertThat(lab.cluster().awaitConvergence(LIMIT))
+                .as("all copies are equal")
+                .isTrue();
     }
 
     private void createPool(int pool, int replicas, String node) {
@@ -213,7 +217,9 @@ class PartitionSystemTest {
 
     /** In the end all copies are equal, and hold what was acknowledged, each address once. */
     private void assertNothingLostOrDoubled() {
-        assertThat(lab.cluster().awaitLevel(LIMIT)).as("all copies are equal").isTrue();
+        assertThat(lab.cluster().awaitConvergence(LIMIT))
+                .as("all copies are equal")
+                .isTrue();
         assertEveryNodeKnowsAll();
         assertThat(given.values()).doesNotHaveDuplicates();
     }

@@ -90,7 +90,7 @@ class RebalanceSystemTest {
                     .as("calls that failed meanwhile")
                     .isZero();
         }
-        assertThat(cluster.awaitLevel(READY)).as("the copies are equal").isTrue();
+        assertThat(cluster.awaitConvergence(READY)).as("the copies are equal").isTrue();
         long known = LocalCluster.status(newcomer).getSegmentsList().stream()
                 .mapToLong(SegmentStatus::getAllocations)
                 .sum();

@@ -18,27 +18,27 @@ import java.util.function.Supplier;
  * @param origin a hash of the source cluster's id
  * @param backup the id of the backup
  */
-record Target(RestoreServiceBlockingStub node, long origin, long backup) {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final int CALL_SECONDS = 30;
+record RestoreTarget(RestoreServiceBlockingStub node, long origin, long backup) {
+    private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int CALL_TIMEOUT_SECONDS = 30;
 
     /**
      * Makes a call, and retries it for up to a minute while the cluster is unavailable. Other failures are thrown at
      * once.
      */
     <R> R call(Function<RestoreServiceBlockingStub, R> call) {
-        long end = System.nanoTime() + PATIENCE_NANOS;
+        long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT_NANOS;
         while (true) {
             try {
-                return call.apply(node.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS));
+                return call.apply(node.withDeadlineAfter(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS));
             } catch (StatusRuntimeException e) {
                 Status.Code code = e.getStatus().getCode();
-                boolean passes = code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
-                if (!passes || System.nanoTime() - end > 0) {
+                boolean isTransient = code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
+                if (!isTransient || System.nanoTime() - deadlineNanos > 0) {
                     throw e;
                 }
-                LockSupport.parkNanos(PAUSE_NANOS);
+                LockSupport.parkNanos(RETRY_DELAY_NANOS);
             }
         }
     }
@@ -49,14 +49,15 @@ record Target(RestoreServiceBlockingStub node, long origin, long backup) {
         long start = System.nanoTime();
         AtomicBoolean isRetry = new AtomicBoolean();
         return call(stub -> {
-            Q named = RetryFields.withRequestId(request.get(), requestId);
+            Q identified = RetryFields.withRequestId(request.get(), requestId);
             return call.apply(
-                    stub, isRetry.getAndSet(true) ? RetryFields.aged(named, System.nanoTime() - start) : named);
+                    stub,
+                    isRetry.getAndSet(true) ? RetryFields.aged(identified, System.nanoTime() - start) : identified);
         });
     }
 
     /** Returns whether the failure is a rejection that a retry would not change. */
-    static boolean isRefusal(StatusRuntimeException failure) {
+    static boolean isRejection(StatusRuntimeException failure) {
         return switch (failure.getStatus().getCode()) {
             case ALREADY_EXISTS, FAILED_PRECONDITION, INVALID_ARGUMENT, RESOURCE_EXHAUSTED -> true;
             default -> false;

@@ -23,96 +23,96 @@ import java.util.function.Consumer;
  * Sends the rows of one pool to the cluster in ordered batches, and skips those that an interrupted restore has already
  * sent. Not thread-safe; blocks on the network.
  */
-final class ReturningPool {
-    private static final int ROWS_AT_ONCE = 200;
-    private static final int BYTES_AT_ONCE = 48 << 10;
+final class PoolRestoreSender {
+    private static final int MAX_BATCH_ROWS = 200;
+    private static final int MAX_BATCH_BYTES = 48 << 10;
 
-    private final Target target;
-    private final PoolEntry from;
-    private final RestorePoolResponse placed;
+    private final RestoreTarget target;
+    private final PoolEntry source;
+    private final RestorePoolResponse creation;
     private final Consumer<RestoreConflict> conflicts;
     private final List<RowChange> batch = new ArrayList<>();
     private int bytes;
-    private long told;
-    private long entered;
-    private long leftOut;
-    private RestoreStage reached = RestoreStage.RESTORE_FILLING;
+    private long rowsSeen;
+    private long rowsSent;
+    private long conflictCount;
+    private RestoreStage currentStage = RestoreStage.RESTORE_FILLING;
 
     /**
      * Creates the pool in the cluster, or finds it there.
      *
-     * @param share the pool's counters and history bounds in the backup
+     * @param summary the pool's counters and history bounds in the backup
      * @param conflicts receives each item that is not restored
      */
-    ReturningPool(
-            Target target,
-            PoolEntry from,
-            BackedSegment.Share share,
-            boolean ended,
+    PoolRestoreSender(
+            RestoreTarget target,
+            PoolEntry source,
+            BackupSegment.PoolSummary summary,
+            boolean deleted,
             boolean mustBeNew,
             Consumer<RestoreConflict> conflicts) {
         this.target = target;
-        this.from = from;
+        this.source = source;
         this.conflicts = conflicts;
         AtomicBoolean repeated = new AtomicBoolean();
-        this.placed = target.callOnce(
+        this.creation = target.callOnce(
                 () -> RestorePoolRequest.newBuilder()
                         .setOrigin(target.origin())
                         .setBackup(target.backup())
-                        .setPool(ByteString.copyFrom(PoolEntryCodec.encode(from)))
-                        .setCounters(ByteString.copyFrom(share.counters().encode()))
-                        .setHistoryFromMs(share.historyFromMillis())
-                        .setEnded(ended)
+                        .setPool(ByteString.copyFrom(PoolEntryCodec.encode(source)))
+                        .setCounters(ByteString.copyFrom(summary.counters().encode()))
+                        .setHistoryFromMs(summary.historyFromMillis())
+                        .setEnded(deleted)
                         .setMustBeNew(mustBeNew)
                         .setRepeated(repeated.getAndSet(true))
                         .build(),
                 RestoreServiceBlockingStub::restorePool);
-        this.entered = placed.getEntered();
-        this.leftOut = placed.getLeftOut();
-        if (placed.getDiffers() && !isComplete()) {
+        this.rowsSent = creation.getEntered();
+        this.conflictCount = creation.getLeftOut();
+        if (creation.getDiffers() && !isComplete()) {
             conflicts.accept(RestoreConflict.newBuilder()
-                    .setWhat("pool " + from.spec().id())
+                    .setWhat("pool " + source.spec().id())
                     .setWhy("the pool exists with different settings, which are kept")
                     .build());
         }
     }
 
     String id() {
-        return from.spec().id();
+        return source.spec().id();
     }
 
     /** Returns whether an earlier run fully restored this pool from the same backup. */
     boolean isComplete() {
-        return placed.getStage() == RestoreStage.RESTORE_COMPLETE;
+        return creation.getStage() == RestoreStage.RESTORE_COMPLETE;
     }
 
     void add(RowChange row) {
-        told++;
-        if (isComplete() || told <= entered) {
+        rowsSeen++;
+        if (isComplete() || rowsSeen <= rowsSent) {
             return;
         }
         batch.add(row);
         bytes += RowCodec.size(row);
-        if (batch.size() >= ROWS_AT_ONCE || bytes >= BYTES_AT_ONCE) {
+        if (batch.size() >= MAX_BATCH_ROWS || bytes >= MAX_BATCH_BYTES) {
             send(RestoreStage.RESTORE_FILLING);
         }
     }
 
     /** Sends the remaining rows and moves the pool to the given stage. */
-    void reach(RestoreStage stage) {
-        if (!isComplete() && reached.compareTo(stage) < 0) {
+    void advanceTo(RestoreStage stage) {
+        if (!isComplete() && currentStage.compareTo(stage) < 0) {
             send(stage);
-            reached = stage;
+            currentStage = stage;
         }
     }
 
-    private void send(RestoreStage then) {
+    private void send(RestoreStage nextStage) {
         RestoreRowsRequest.Builder request = RestoreRowsRequest.newBuilder()
                 .setBackup(target.backup())
-                .setFrom(ByteString.copyFrom(PoolEntryCodec.encode(from)))
-                .setPool(placed.getPool())
-                .setFirst(entered)
-                .setThen(then);
+                .setFrom(ByteString.copyFrom(PoolEntryCodec.encode(source)))
+                .setPool(creation.getPool())
+                .setFirst(rowsSent)
+                .setThen(nextStage);
         for (RowChange row : batch) {
             request.addRows(BackupRow.newBuilder()
                     .setKey(ByteString.copyFrom(row.key()))
@@ -120,19 +120,19 @@ final class ReturningPool {
         }
         RestoreRowsResponse response = target.call(node -> node.restoreRows(request.build()));
         response.getConflictsList().forEach(conflicts);
-        leftOut += response.getConflictsCount();
-        entered += batch.size();
+        conflictCount += response.getConflictsCount();
+        rowsSent += batch.size();
         batch.clear();
         bytes = 0;
     }
 
     /** Returns the number of rows that this run and earlier runs restored without a conflict. */
-    long returned() {
-        return entered - leftOut;
+    long restoredRows() {
+        return rowsSent - conflictCount;
     }
 
     /** Returns the number of conflicts that earlier runs reported. */
-    long leftOutBefore() {
-        return placed.getLeftOut();
+    long earlierConflicts() {
+        return creation.getLeftOut();
     }
 }

@@ -7,7 +7,7 @@ import picocli.CommandLine.TypeConversionException;
  * Rejects an empty argument. An empty filter matches everything, so an unset shell variable could otherwise widen a
  * command such as {@code release}.
  */
-public final class NonEmptyText implements ITypeConverter<String> {
+public final class NonEmptyConverter implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
         if (text.isEmpty()) {

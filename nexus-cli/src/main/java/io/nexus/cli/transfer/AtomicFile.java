@@ -10,8 +10,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.function.Consumer;
 
 /** Replaces a file atomically: it writes a temporary sibling and renames that over the target. */
-public final class WholeFile {
-    private WholeFile() {}
+public final class AtomicFile {
+    private AtomicFile() {}
 
     /**
      * Writes the file.
@@ -19,19 +19,19 @@ public final class WholeFile {
      * @param content writes the content; if it throws, the old file stays in place
      */
     public static void write(Path path, Consumer<PrintWriter> content) throws IOException {
-        Path beside = path.resolveSibling(path.getFileName() + ".part");
+        Path temporary = path.resolveSibling(path.getFileName() + ".part");
         try {
-            try (PrintWriter out = new PrintWriter(Files.newBufferedWriter(beside, StandardCharsets.UTF_8))) {
+            try (PrintWriter out = new PrintWriter(Files.newBufferedWriter(temporary, StandardCharsets.UTF_8))) {
                 content.accept(out);
                 if (out.checkError()) {
-                    throw new IOException("Cannot write " + beside + ". The disk may be full.");
+                    throw new IOException("Cannot write " + temporary + ". The disk may be full.");
                 }
             }
-            Files.move(beside, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporary, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } finally {
-            Files.deleteIfExists(beside);
+            Files.deleteIfExists(temporary);
         }
     }
 }

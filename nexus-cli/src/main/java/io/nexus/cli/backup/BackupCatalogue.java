@@ -19,14 +19,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** The catalogue in a backup: pools and pool groups by instance number, and ISPs. Not thread-safe. */
-final class BackedCatalogue {
+final class BackupCatalogue {
     private final Map<Integer, PoolEntry> pools = new TreeMap<>();
     private final Map<Integer, GroupEntry> groups = new TreeMap<>();
     private final List<IspEntry> isps = new ArrayList<>();
 
     /** Reads all rows of the meta group. Blocks. */
-    static BackedCatalogue of(BackupChain.Rows rows) throws IOException {
-        BackedCatalogue catalogue = new BackedCatalogue();
+    static BackupCatalogue of(BackupChain.Rows rows) throws IOException {
+        BackupCatalogue catalogue = new BackupCatalogue();
         for (RowChange row = rows.next(); row != null; row = rows.next()) {
             catalogue.add(CatalogueKeys.kind(row.key()), ByteBuffer.wrap(Objects.requireNonNull(row.value())));
         }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /** Looks up subscribers on one node in a loop on its own thread, and records the failures and the longest gap. */
-final class LookupWatch implements AutoCloseable {
+final class LookupProbe implements AutoCloseable {
     private final String server;
     private final List<Ledger.Entry> entries;
     private final Thread thread;
@@ -17,7 +17,7 @@ final class LookupWatch implements AutoCloseable {
     private volatile long failed;
     private volatile long longestGapNanos;
 
-    LookupWatch(String server, List<Ledger.Entry> entries) {
+    LookupProbe(String server, List<Ledger.Entry> entries) {
         this.server = server;
         this.entries = entries;
         this.thread = Threads.daemons("lookup-watch").newThread(this::run);

@@ -10,7 +10,7 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /** Makes one asynchronous call for each item of a list, with a bounded number in flight, and measures the calls. */
-final class Flow {
+final class ConcurrentCalls {
     /**
      * The measurements of a run.
      *
@@ -30,7 +30,7 @@ final class Flow {
         }
     }
 
-    private Flow() {}
+    private ConcurrentCalls() {}
 
     /**
      * Blocks until all calls have completed.
@@ -41,22 +41,22 @@ final class Flow {
     static <T> Result run(
             List<T> items, int inFlight, BiFunction<T, Integer, CompletableFuture<?>> call, LongConsumer progress)
             throws InterruptedException {
-        Semaphore free = new Semaphore(inFlight);
+        Semaphore permits = new Semaphore(inFlight);
         Histogram latency = new ConcurrentHistogram(60_000_000L, 3);
         AtomicLong succeeded = new AtomicLong();
         AtomicLong failed = new AtomicLong();
         long start = System.nanoTime();
         for (int i = 0; i < items.size(); i++) {
-            free.acquire();
+            permits.acquire();
             long begin = System.nanoTime();
-            call.apply(items.get(i), i).whenComplete((answer, failure) -> {
+            call.apply(items.get(i), i).whenComplete((response, failure) -> {
                 latency.recordValue(Math.min(60_000_000L, (System.nanoTime() - begin) / 1000));
                 (failure == null ? succeeded : failed).incrementAndGet();
-                free.release();
+                permits.release();
             });
             progress.accept(i);
         }
-        free.acquire(inFlight);
+        permits.acquire(inFlight);
         return new Result(succeeded.get(), failed.get(), (System.nanoTime() - start) / 1e9, latency);
     }
 }

@@ -26,30 +26,30 @@ import org.jspecify.annotations.Nullable;
  * Reads one segment of a backup, pool by pool. A BNG release is applied lazily, so a backup may hold allocations that
  * one has already ended. This class reports those as released at the committed time. Not thread-safe; blocks on disk.
  */
-final class BackedSegment {
+final class BackupSegment {
     private final BackupChain backup;
     private final int segment;
-    private final Map<Integer, Share> shares = new TreeMap<>();
-    private boolean hasSeats;
+    private final Map<Integer, PoolSummary> summaries = new TreeMap<>();
+    private boolean hasBindings;
 
     /** A summary of one pool instance in the segment. */
-    static final class Share {
+    static final class PoolSummary {
         private final PoolEntry entry;
         private final long historyFromMillis;
         private CountersRow counters = new CountersRow(0, 0, 0, 0, 0);
         private CutoffsRow cutoffs = CutoffsRow.NONE;
         private final Set<Long> reserved = new HashSet<>();
-        private long holdings;
-        private long history;
+        private long addressRowCount;
+        private long historyRowCount;
 
-        private Share(PoolRow row) {
+        private PoolSummary(PoolRow row) {
             this.entry = row.entry();
             this.historyFromMillis = row.historyFromMillis();
         }
 
         /** Returns the summary of a pool that is in the catalogue but not yet in its segment. */
-        static Share empty(PoolEntry entry) {
-            return new Share(new PoolRow(entry, false));
+        static PoolSummary empty(PoolEntry entry) {
+            return new PoolSummary(new PoolRow(entry, false));
         }
 
         /** Returns the latest pool definition that the segment had applied. */
@@ -67,43 +67,43 @@ final class BackedSegment {
         }
 
         /** Returns the approximate number of allocation, hold and reservation rows. */
-        long holdings() {
-            return holdings;
+        long addressRowCount() {
+            return addressRowCount;
         }
 
-        long history() {
-            return history;
+        long historyRowCount() {
+            return historyRowCount;
         }
     }
 
     /** Receives the rows of a segment. */
     @FunctionalInterface
-    interface RowTaker {
+    interface RowConsumer {
         /**
          * Receives one row.
          *
-         * @param of the instance number of the row's pool or pool group
+         * @param instance the instance number of the row's pool or pool group
          */
-        void take(int of, RowChange row) throws IOException;
+        void accept(int instance, RowChange row) throws IOException;
     }
 
-    private BackedSegment(BackupChain backup, int segment) {
+    private BackupSegment(BackupChain backup, int segment) {
         this.backup = backup;
         this.segment = segment;
     }
 
     /** Scans the segment once to summarize its pools. */
-    static BackedSegment of(BackupChain backup, int segment) throws IOException {
-        BackedSegment found = new BackedSegment(backup, segment);
-        found.each(found::look);
-        return found;
+    static BackupSegment of(BackupChain backup, int segment) throws IOException {
+        BackupSegment result = new BackupSegment(backup, segment);
+        result.forEachRow(result::summarize);
+        return result;
     }
 
     private interface Visitor {
         void row(byte kind, byte[] key, byte[] value) throws IOException;
     }
 
-    private void each(Visitor visitor) throws IOException {
+    private void forEachRow(Visitor visitor) throws IOException {
         try (BackupChain.Rows rows = backup.rows(segment)) {
             for (RowChange row = rows.next(); row != null; row = rows.next()) {
                 visitor.row(RowKeys.kind(row.key()), row.key(), Objects.requireNonNull(row.value()));
@@ -111,91 +111,93 @@ final class BackedSegment {
         }
     }
 
-    private void look(byte kind, byte[] key, byte[] value) {
+    private void summarize(byte kind, byte[] key, byte[] value) {
         switch (kind) {
-            case RowKeys.POOL -> shares.put(RowKeys.instance(key), new Share(PoolRow.decode(value)));
-            case RowKeys.COUNTERS -> share(key).counters = CountersRow.decode(value);
-            case RowKeys.CUTOFFS -> share(key).cutoffs = CutoffsRow.decode(value);
-            case RowKeys.ALLOCATION -> share(key).holdings++;
-            case RowKeys.HISTORY, RowKeys.PAST_RESERVATION -> share(key).history++;
+            case RowKeys.POOL -> summaries.put(RowKeys.instance(key), new PoolSummary(PoolRow.decode(value)));
+            case RowKeys.COUNTERS -> summaryOf(key).counters = CountersRow.decode(value);
+            case RowKeys.CUTOFFS -> summaryOf(key).cutoffs = CutoffsRow.decode(value);
+            case RowKeys.ALLOCATION -> summaryOf(key).addressRowCount++;
+            case RowKeys.HISTORY, RowKeys.PAST_RESERVATION -> summaryOf(key).historyRowCount++;
             case RowKeys.RESERVATION -> {
-                share(key).holdings++;
-                share(key).reserved.add(RowKeys.unit(key));
+                summaryOf(key).addressRowCount++;
+                summaryOf(key).reserved.add(RowKeys.unit(key));
             }
-            case RowKeys.SEAT -> hasSeats = true;
+            case RowKeys.SEAT -> hasBindings = true;
             default -> {} // Other rows belong to the source cluster's log and are not restored.
         }
     }
 
-    private Share share(byte[] key) {
-        Share share = shares.get(RowKeys.instance(key));
-        if (share == null) {
-            throw new BackupFailure("Segment " + segment + " of the backup has rows of an unknown pool.");
+    private PoolSummary summaryOf(byte[] key) {
+        PoolSummary summary = summaries.get(RowKeys.instance(key));
+        if (summary == null) {
+            throw new BackupException("Segment " + segment + " of the backup has rows of an unknown pool.");
         }
-        return share;
+        return summary;
     }
 
     /** Returns the pool summaries by instance number. */
-    Map<Integer, Share> shares() {
-        return shares;
+    Map<Integer, PoolSummary> summaries() {
+        return summaries;
     }
 
     /** Visits the allocations, holds and reservations. Every call yields the same rows in the same order. */
-    void holdings(RowTaker taker) throws IOException {
-        each((kind, key, value) -> {
+    void forEachAddressRow(RowConsumer consumer) throws IOException {
+        forEachRow((kind, key, value) -> {
             if (kind == RowKeys.ALLOCATION) {
-                Share share = share(key);
-                Cutoff end = end(share, value);
-                FormerRow left = end == null
+                PoolSummary summary = summaryOf(key);
+                Cutoff release = pendingRelease(summary, value);
+                FormerRow holdRow = release == null
                         ? null
                         : Remains.released(
-                                share.entry.spec().terms(),
+                                summary.entry.spec().terms(),
                                 AllocationRow.decode(value),
-                                share.reserved.contains(RowKeys.unit(key)),
-                                end);
-                if (end == null || left != null) {
-                    taker.take(RowKeys.instance(key), new RowChange(key, left == null ? value : left.encode()));
+                                summary.reserved.contains(RowKeys.unit(key)),
+                                release);
+                if (release == null || holdRow != null) {
+                    consumer.accept(
+                            RowKeys.instance(key), new RowChange(key, holdRow == null ? value : holdRow.encode()));
                 }
             } else if (kind == RowKeys.RESERVATION) {
-                taker.take(RowKeys.instance(key), new RowChange(key, value));
+                consumer.accept(RowKeys.instance(key), new RowChange(key, value));
             }
         });
     }
 
     /** Visits the history of allocations and reservations. Every call yields the same rows in the same order. */
-    void history(RowTaker taker) throws IOException {
-        if (shares.values().stream().allMatch(share -> share.history == 0 && share.cutoffs == CutoffsRow.NONE)) {
+    void forEachHistoryRow(RowConsumer consumer) throws IOException {
+        if (summaries.values().stream()
+                .allMatch(summary -> summary.historyRowCount == 0 && summary.cutoffs == CutoffsRow.NONE)) {
             return;
         }
-        each((kind, key, value) -> {
+        forEachRow((kind, key, value) -> {
             if (kind == RowKeys.HISTORY || kind == RowKeys.PAST_RESERVATION) {
-                taker.take(RowKeys.instance(key), new RowChange(key, value));
+                consumer.accept(RowKeys.instance(key), new RowChange(key, value));
                 return;
             }
-            Cutoff end = kind == RowKeys.ALLOCATION ? end(share(key), value) : null;
-            AllocationRow row = end == null ? null : AllocationRow.decode(value);
-            if (end != null && row != null && row.attachedAtMillis() < end.clockMillis()) {
+            Cutoff release = kind == RowKeys.ALLOCATION ? pendingRelease(summaryOf(key), value) : null;
+            AllocationRow row = release == null ? null : AllocationRow.decode(value);
+            if (release != null && row != null && row.attachedAtMillis() < release.clockMillis()) {
                 int instance = RowKeys.instance(key);
-                HistoryRow ended = HistoryRow.of(row, EndReason.GATEWAY_RELEASED, end.clockMillis());
-                byte[] name = RowKeys.history(instance, RowKeys.unit(key), end.clockMillis());
-                taker.take(instance, new RowChange(name, ended.encode()));
+                HistoryRow ended = HistoryRow.of(row, EndReason.GATEWAY_RELEASED, release.clockMillis());
+                byte[] historyKey = RowKeys.history(instance, RowKeys.unit(key), release.clockMillis());
+                consumer.accept(instance, new RowChange(historyKey, ended.encode()));
             }
         });
     }
 
     /** Returns the BNG release that ended this allocation without updating its row, or null if there is none. */
-    private static @Nullable Cutoff end(Share share, byte[] value) {
-        return share.cutoffs.isHeld(value) || !UnitRow.isAllocation(value)
+    private static @Nullable Cutoff pendingRelease(PoolSummary summary, byte[] value) {
+        return summary.cutoffs.isHeld(value) || !UnitRow.isAllocation(value)
                 ? null
-                : share.cutoffs.of(AllocationRow.decode(value));
+                : summary.cutoffs.of(AllocationRow.decode(value));
     }
 
     /** Visits the bindings of the pool groups whose home is this segment. */
-    void claims(RowTaker taker) throws IOException {
-        if (hasSeats) {
-            each((kind, key, value) -> {
+    void forEachBinding(RowConsumer consumer) throws IOException {
+        if (hasBindings) {
+            forEachRow((kind, key, value) -> {
                 if (kind == RowKeys.SEAT && SeatKeys.isSeat(key)) {
-                    taker.take(SeatKeys.group(key), new RowChange(key, value));
+                    consumer.accept(SeatKeys.group(key), new RowChange(key, value));
                 }
             });
         }

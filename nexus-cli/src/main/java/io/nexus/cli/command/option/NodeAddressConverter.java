@@ -5,7 +5,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Validates a {@code HOST:PORT} argument, so that a mistake is reported before any connection is made. */
-public final class NodeAddress implements ITypeConverter<String> {
+public final class NodeAddressConverter implements ITypeConverter<String> {
     @Override
     public String convert(String value) {
         try {

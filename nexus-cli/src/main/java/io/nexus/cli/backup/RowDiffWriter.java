@@ -9,35 +9,35 @@ import org.jspecify.annotations.Nullable;
  * Writes the rows that differ from a base backup, and a deletion for each base row that is gone. Rows must arrive in
  * key order. Not thread-safe.
  */
-final class Difference implements AutoCloseable {
+final class RowDiffWriter implements AutoCloseable {
     private final BackupChain.@Nullable Rows base;
     private final RowFile.Writer out;
     private @Nullable RowChange head;
 
-    Difference(BackupChain.@Nullable Rows base, RowFile.Writer out) throws IOException {
+    RowDiffWriter(BackupChain.@Nullable Rows base, RowFile.Writer out) throws IOException {
         this.base = base;
         this.out = out;
         this.head = base == null ? null : base.next();
     }
 
-    void row(RowChange row) throws IOException {
-        passUpTo(row.key());
-        RowChange known = head;
-        if (known != null && Arrays.equals(known.key(), row.key())) {
+    void add(RowChange row) throws IOException {
+        writeDeletionsBefore(row.key());
+        RowChange baseRow = head;
+        if (baseRow != null && Arrays.equals(baseRow.key(), row.key())) {
             advance();
-            if (Arrays.equals(known.value(), row.value())) {
+            if (Arrays.equals(baseRow.value(), row.value())) {
                 return;
             }
         }
         out.put(row);
     }
 
-    private void passUpTo(byte @Nullable [] key) throws IOException {
-        for (RowChange known = head; known != null; known = head) {
-            if (key != null && Arrays.compareUnsigned(known.key(), key) >= 0) {
+    private void writeDeletionsBefore(byte @Nullable [] key) throws IOException {
+        for (RowChange baseRow = head; baseRow != null; baseRow = head) {
+            if (key != null && Arrays.compareUnsigned(baseRow.key(), key) >= 0) {
                 return;
             }
-            out.put(new RowChange(known.key(), null));
+            out.put(new RowChange(baseRow.key(), null));
             advance();
         }
     }
@@ -51,8 +51,8 @@ final class Difference implements AutoCloseable {
         return out.rows();
     }
 
-    void end() throws IOException {
-        passUpTo(null);
+    void finish() throws IOException {
+        writeDeletionsBefore(null);
     }
 
     @Override

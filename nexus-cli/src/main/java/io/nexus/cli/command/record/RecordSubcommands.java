@@ -26,12 +26,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code get}, {@code set}, {@code delete} and {@code list} once for all kinds of record. */
-final class RecordVerbs {
-    private static final int ATTEMPTS = 5;
+final class RecordSubcommands {
+    private static final int MAX_ATTEMPTS = 5;
 
-    private RecordVerbs() {}
+    private RecordSubcommands() {}
 
-    abstract static class Verb<R extends Message> implements Callable<Integer> {
+    abstract static class Base<R extends Message> implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
 
@@ -41,12 +41,12 @@ final class RecordVerbs {
             if (server.json()) {
                 server.print(JsonOutput.pretty(JsonOutput.line(record))); // Omits as_of if it is not set.
             } else {
-                server.show(table(type().word(), record, server.names()));
+                server.show(table(type().name(), record, server.names()));
             }
         }
     }
 
-    abstract static class Get<R extends Message> extends Verb<R> {
+    abstract static class Get<R extends Message> extends Base<R> {
         @Parameters(paramLabel = "ID", description = "Record id.")
         String id = "";
 
@@ -58,7 +58,7 @@ final class RecordVerbs {
     }
 
     /** Changes the given fields with a conditional read-modify-write, and keeps the others. */
-    abstract static class SetFields<R extends Message> extends Verb<R> {
+    abstract static class SetFields<R extends Message> extends Base<R> {
         @Parameters(paramLabel = "ID", description = "Record id.")
         String id = "";
 
@@ -77,14 +77,14 @@ final class RecordVerbs {
                 description = "Metadata to store with the record. Repeatable.")
         Map<String, String> metadata = new LinkedHashMap<>();
 
-        static void put(Map<String, Object> given, String field, @Nullable Object value) {
+        static void put(Map<String, Object> fields, String field, @Nullable Object value) {
             if (value != null) {
-                given.put(field, value);
+                fields.put(field, value);
             }
         }
 
         /** Returns the values that the command line sets, by API field name. */
-        abstract Map<String, Object> given();
+        abstract Map<String, Object> specifiedFields();
 
         @Override
         public Integer call() {
@@ -94,8 +94,8 @@ final class RecordVerbs {
                     return 0;
                 } catch (NexusClientException e) {
                     // The record changed after it was read. Read it again, unless the user set the condition.
-                    boolean again = e.code() == Status.Code.ABORTED && ifMatch.isEmpty() && !replace;
-                    if (!again || attempt == ATTEMPTS) {
+                    boolean retryable = e.code() == Status.Code.ABORTED && ifMatch.isEmpty() && !replace;
+                    if (!retryable || attempt == MAX_ATTEMPTS) {
                         throw e;
                     }
                 }
@@ -103,14 +103,14 @@ final class RecordVerbs {
         }
 
         private R put() {
-            R before = replace ? type().blank() : current();
-            String known = version(before).getVersion();
-            R record = filled(before);
+            R before = replace ? type().empty() : current();
+            String readVersion = version(before).getVersion();
+            R record = withChanges(before);
             // The write may go to a node with a newer record than the one read. The condition keeps its fields from
             // being lost.
-            String same = replace ? "" : known.isEmpty() ? RecordService.NONE : known;
-            return server.call(
-                    client -> type().put().send(client.records(), record, ifMatch.isEmpty() ? same : ifMatch));
+            String expectedVersion = replace ? "" : readVersion.isEmpty() ? RecordService.NONE : readVersion;
+            return server.call(client ->
+                    type().put().send(client.records(), record, ifMatch.isEmpty() ? expectedVersion : ifMatch));
         }
 
         private R current() {
@@ -120,15 +120,15 @@ final class RecordVerbs {
                 if (e.code() != Status.Code.NOT_FOUND) {
                     throw e;
                 }
-                return type().blank();
+                return type().empty();
             }
         }
 
         @SuppressWarnings("unchecked") // A message's builder builds the same message type.
-        private R filled(R before) {
+        private R withChanges(R before) {
             Message.Builder builder = before.toBuilder();
             builder.setField(field(before, "id"), id);
-            given().forEach((name, value) -> {
+            specifiedFields().forEach((name, value) -> {
                 if (value instanceof Map<?, ?> map) {
                     map.forEach((key, text) -> putEntry(builder, name, (String) key, (String) text));
                 } else {
@@ -140,7 +140,7 @@ final class RecordVerbs {
         }
     }
 
-    abstract static class Delete<R extends Message> extends Verb<R> {
+    abstract static class Delete<R extends Message> extends Base<R> {
         @Parameters(paramLabel = "ID", description = "Record id.")
         String id = "";
 
@@ -156,13 +156,13 @@ final class RecordVerbs {
             if (server.json()) {
                 server.show(response);
             } else {
-                server.print("deleted " + type().word() + " " + id);
+                server.print("deleted " + type().name() + " " + id);
             }
             return 0;
         }
     }
 
-    abstract static class ListAll<R extends Message> extends Verb<R> {
+    abstract static class ListAll<R extends Message> extends Base<R> {
         @Option(names = "--prefix", paramLabel = "TEXT", description = "List only ids with this prefix.")
         String prefix = "";
 
@@ -186,22 +186,22 @@ final class RecordVerbs {
                     .setAfter(after)
                     .setLimit(limit)
                     .build();
-            Message answer = server.call(client -> type().list().send(client.records(), request));
-            List<? extends Message> items = RecordType.items(answer);
+            Message response = server.call(client -> type().list().send(client.records(), request));
+            List<? extends Message> items = RecordType.items(response);
             if (server.json()) {
-                server.print(JsonOutput.pretty(JsonOutput.line(answer)));
+                server.print(JsonOutput.pretty(JsonOutput.line(response)));
                 return 0;
             }
             if (items.isEmpty()) {
-                server.print("No " + type().word() + " records were found. Create one with `nexus " + type().word()
+                server.print("No " + type().name() + " records were found. Create one with `nexus " + type().name()
                         + " set ID`.");
             } else {
                 server.show(table(items));
-                if (Boolean.TRUE.equals(answer.getField(field(answer, "more")))) {
+                if (Boolean.TRUE.equals(response.getField(field(response, "more")))) {
                     server.print("For the next page, add --after " + text(items.get(items.size() - 1), "id"));
                 }
             }
-            server.print(Texts.freshness(server.names().of(text(answer, "answered_by")), List.of(asOf(answer))));
+            server.print(Texts.freshness(server.names().of(text(response, "answered_by")), List.of(asOf(response))));
             return 0;
         }
 
@@ -222,8 +222,8 @@ final class RecordVerbs {
         }
     }
 
-    private static Table table(String word, Message record, NodeNames names) {
-        Table table = new Table(word.toUpperCase(Locale.ROOT), text(record, "id"));
+    private static Table table(String kind, Message record, NodeNames names) {
+        Table table = new Table(kind.toUpperCase(Locale.ROOT), text(record, "id"));
         for (FieldDescriptor field : record.getDescriptorForType().getFields()) {
             String name = field.getName().replace('_', ' ');
             if (field.isMapField()) {
@@ -244,8 +244,8 @@ final class RecordVerbs {
                 : table;
     }
 
-    private static AsOf asOf(Message answer) {
-        return (AsOf) answer.getField(field(answer, "as_of"));
+    private static AsOf asOf(Message response) {
+        return (AsOf) response.getField(field(response, "as_of"));
     }
 
     static String updated(RecordVersion version) {

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Parses the cells of a line into a pool, reservation or allocation, with every check that needs no call to the
  * cluster.
  */
-final class RowRules {
-    private static final String TTL = "ttl_seconds";
-    private static final String END = "expires_at";
+final class RowParser {
+    private static final String TTL_COLUMN = "ttl_seconds";
+    private static final String EXPIRY_COLUMN = "expires_at";
     /** PostgreSQL's notation for a time that never comes. */
     private static final String NEVER = "infinity";
 
@@ -51,14 +51,14 @@ final class RowRules {
     private final long nowSeconds = Instant.now().getEpochSecond();
     private final Map<String, AddressPlan> plans = new HashMap<>();
     private final Map<ImportRow.Unit, ImportRow> byUnit = new HashMap<>();
-    private final Map<ImportRow.Owner, ImportRow> byOwner = new HashMap<>();
+    private final Map<ImportRow.Holder, ImportRow> byHolder = new HashMap<>();
 
     /** Reports an invalid cell. */
-    static final class Wrong extends RuntimeException {
+    static final class InvalidCellException extends RuntimeException {
         private final String column;
 
-        Wrong(String column, String what) {
-            super(what, null, false, false);
+        InvalidCellException(String column, String message) {
+            super(message, null, false, false);
             this.column = column;
         }
 
@@ -73,7 +73,7 @@ final class RowRules {
      * @param known the cluster's pools by id
      * @param zone the zone for times without an offset, or null to reject them
      */
-    RowRules(Map<String, PoolSpec> known, @Nullable ZoneId zone) {
+    RowParser(Map<String, PoolSpec> known, @Nullable ZoneId zone) {
         this.pools = new HashMap<>(known);
         this.zone = zone;
     }
@@ -90,10 +90,10 @@ final class RowRules {
 
     /** Parses an allocation. Returns null if it duplicates an earlier line. */
     @Nullable
-    ImportRow row(long line, Map<String, String> cells) {
+    ImportRow allocation(long line, Map<String, String> cells) {
         Allocation.Builder row = Allocation.newBuilder();
-        if (NEVER.equals(cells.get(END))) {
-            cells.put(END, "");
+        if (NEVER.equals(cells.get(EXPIRY_COLUMN))) {
+            cells.put(EXPIRY_COLUMN, "");
             cells.put("alloc_type", "permanent");
         }
         fill(row, cells);
@@ -103,47 +103,48 @@ final class RowRules {
         check(row);
         Prefix prefix = prefix(row);
         row.clearIp().clearPrefixLength();
-        ImportRow wanted = new ImportRow(line, row.build(), prefix, ttl(row, cells.getOrDefault(TTL, "")));
-        if (wanted.ttl(nowSeconds) == null) { // Its last holder may have another address in another line.
-            wanted.become(ImportRow.State.ENDED);
-            return wanted;
+        ImportRow parsed = new ImportRow(line, row.build(), prefix, ttl(row, cells.getOrDefault(TTL_COLUMN, "")));
+        if (parsed.ttl(nowSeconds) == null) { // Its last holder may have another address in another line.
+            parsed.setState(ImportRow.State.ENDED);
+            return parsed;
         }
-        if (isRepetition(wanted)) {
+        if (isDuplicate(parsed)) {
             return null;
         }
         AddressPlan plan = plan(Objects.requireNonNull(pools.get(row.getPoolId()), "prefix() has checked the pool"));
         if (plan.isWithheld(plan.unit(prefix).orElseThrow())) { // A holder from before the exclusion may still have it.
-            wanted.conflicts(
+            parsed.markConflict(
                     "NOT_ALLOCATABLE", "the address is a network, broadcast, default gateway or excluded address");
         }
-        return wanted;
+        return parsed;
     }
 
     /** Parses a reservation. */
     ReservedRow reservation(long line, Map<String, String> cells) {
-        ReserveRequest.Builder asked = ReserveRequest.newBuilder();
-        fill(asked, cells);
-        Allocation.Builder place =
-                Allocation.newBuilder().setPoolId(asked.getPoolId()).setIp(asked.getIp());
-        return new ReservedRow(line, new ImportRow.Unit(asked.getPoolId(), prefix(place)), ReservedRow.claimant(asked));
+        ReserveRequest.Builder request = ReserveRequest.newBuilder();
+        fill(request, cells);
+        Allocation.Builder location =
+                Allocation.newBuilder().setPoolId(request.getPoolId()).setIp(request.getIp());
+        return new ReservedRow(
+                line, new ImportRow.Unit(request.getPoolId(), prefix(location)), ReservedRow.claimant(request));
     }
 
     /** Frees the indexes for duplicate detection after the last row. */
-    void forget() {
+    void clearIndexes() {
         byUnit.clear();
-        byOwner.clear();
+        byHolder.clear();
     }
 
-    private void fill(Message.Builder to, Map<String, String> cells) {
-        Descriptor type = to.getDescriptorForType();
+    private void fill(Message.Builder builder, Map<String, String> cells) {
+        Descriptor type = builder.getDescriptorForType();
         cells.forEach((name, text) -> {
             FieldDescriptor field =
-                    IGNORED.contains(name) && to instanceof Allocation.Builder ? null : type.findFieldByName(name);
+                    IGNORED.contains(name) && builder instanceof Allocation.Builder ? null : type.findFieldByName(name);
             if (field != null) {
                 try {
-                    FieldText.put(to, field, text, zone);
+                    FieldText.put(builder, field, text, zone);
                 } catch (IllegalArgumentException e) {
-                    throw new Wrong(name, String.valueOf(e.getMessage()));
+                    throw new InvalidCellException(name, String.valueOf(e.getMessage()));
                 }
             }
         });
@@ -166,13 +167,14 @@ final class RowRules {
 
     private static long ttl(Allocation.Builder row, String text) {
         if (!text.matches("[0-9]{0,9}")) {
-            throw new Wrong(TTL, "'" + text + "' is not a number of seconds.");
+            throw new InvalidCellException(TTL_COLUMN, "'" + text + "' is not a number of seconds.");
         }
         long seconds = text.isEmpty() ? 0 : Long.parseLong(text);
         boolean isPermanent = row.getAllocType() == AllocType.ALLOC_TYPE_PERMANENT;
         if (isPermanent && (seconds > 0 || row.getExpiresAt() > 0)) {
-            throw new Wrong(
-                    seconds > 0 ? TTL : END, "A permanent allocation cannot have an expiry. Remove one of the two.");
+            throw new InvalidCellException(
+                    seconds > 0 ? TTL_COLUMN : EXPIRY_COLUMN,
+                    "A permanent allocation cannot have an expiry. Remove one of the two.");
         }
         return seconds;
     }
@@ -180,24 +182,25 @@ final class RowRules {
     private Prefix prefix(Allocation.Builder row) {
         PoolSpec pool = pools.get(row.getPoolId());
         if (row.getPoolId().isEmpty()) {
-            throw new Wrong("pool_id", "The pool is missing. Set one for all rows with --pool.");
+            throw new InvalidCellException("pool_id", "The pool is missing. Set one for all rows with --pool.");
         }
         if (pool == null) {
-            throw new Wrong(
+            throw new InvalidCellException(
                     "pool_id", "There is no pool " + row.getPoolId() + " in the cluster or in an earlier line.");
         }
         AddressPlan plan = plan(pool);
-        Prefix given = value("ip", AddressText.parseAddressOrPrefix(row.getIp()));
+        Prefix address = value("ip", AddressText.parseAddressOrPrefix(row.getIp()));
         int length = plan.prefix(0).length();
         boolean isBare = row.getIp().indexOf('/') < 0;
-        int told = isBare ? row.getPrefixLength() : given.length();
-        if (told != 0 && told != length) {
-            throw new Wrong("ip", row.getIp() + " is a /" + told + ", but the pool allocates /" + length + ".");
+        int statedLength = isBare ? row.getPrefixLength() : address.length();
+        if (statedLength != 0 && statedLength != length) {
+            throw new InvalidCellException(
+                    "ip", row.getIp() + " is a /" + statedLength + ", but the pool allocates /" + length + ".");
         }
-        Prefix unit = Prefix.masked(given.family(), given.hi(), given.lo(), Math.min(length, given.length()));
+        Prefix unit = Prefix.masked(address.family(), address.hi(), address.lo(), Math.min(length, address.length()));
         OptionalLong number = plan.unit(unit);
-        if (number.isEmpty() || unit.hi() != given.hi() || unit.lo() != given.lo()) {
-            throw new Wrong(
+        if (number.isEmpty() || unit.hi() != address.hi() || unit.lo() != address.lo()) {
+            throw new InvalidCellException(
                     "ip",
                     row.getIp() + " is not a /" + length + " of "
                             + (pool.getRange().isEmpty() ? pool.getCidr() : pool.getRange()) + ".");
@@ -205,20 +208,21 @@ final class RowRules {
         return unit;
     }
 
-    private boolean isRepetition(ImportRow row) {
+    private boolean isDuplicate(ImportRow row) {
         ImportRow sameUnit = byUnit.putIfAbsent(row.unit(), row);
-        if (sameUnit != null && !sameUnit.owner().equals(row.owner())) {
-            throw new Wrong("ip", row.address() + " is in line " + sameUnit.line() + " for another subscriber.");
+        if (sameUnit != null && !sameUnit.holder().equals(row.holder())) {
+            throw new InvalidCellException(
+                    "ip", row.address() + " is in line " + sameUnit.line() + " for another subscriber.");
         }
         if (sameUnit != null) {
             return true;
         }
-        ImportRow sameOwner = byOwner.putIfAbsent(row.owner(), row);
-        if (sameOwner != null) {
+        ImportRow sameHolder = byHolder.putIfAbsent(row.holder(), row);
+        if (sameHolder != null) {
             byUnit.remove(row.unit());
-            throw new Wrong(
+            throw new InvalidCellException(
                     "subscriber_id",
-                    row.owner().subscriber() + " is in line " + sameOwner.line() + " with " + sameOwner.address()
+                    row.holder().subscriber() + " is in line " + sameHolder.line() + " with " + sameHolder.address()
                             + ". A subscriber can have only one address per pool for each duid and iaid.");
         }
         return false;
@@ -254,7 +258,7 @@ final class RowRules {
                 ? range.coveringPrefix()
                 : value("cidr", AddressText.parsePrefix(pool.getCidr()));
         if (range != null && !range.isInside(cidr)) {
-            throw new Wrong("cidr", cidr + " does not contain the range " + pool.getRange() + ".");
+            throw new InvalidCellException("cidr", cidr + " does not contain the range " + pool.getRange() + ".");
         }
         int length = cidr.family() == Family.IPV4 || range != null
                 ? PoolRange.unitLength(cidr.family(), pool.getPrefixLength())
@@ -272,7 +276,7 @@ final class RowRules {
                     .withOptions(new PoolOptions(attribute, pool.getAllAddresses()));
             return AddressPlan.of(range == null ? spec : spec.withRange(PoolRange.of(range, cidr)));
         } catch (IllegalArgumentException e) {
-            throw new Wrong("cidr", String.valueOf(e.getMessage()));
+            throw new InvalidCellException("cidr", String.valueOf(e.getMessage()));
         }
     }
 
@@ -282,10 +286,10 @@ final class RowRules {
         return parsed.get();
     }
 
-    /** Throws {@link Wrong} if the problem is not null. */
+    /** Throws {@link InvalidCellException} if the problem is not null. */
     static void reject(String column, @Nullable String problem) {
         if (problem != null) {
-            throw new Wrong(column, problem);
+            throw new InvalidCellException(column, problem);
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Writes pools, reservations and allocations, one per line, for {@link ImportFile}. A CSV file holds only one kind. */
-public final class Export {
+public final class ExportWriter {
     /** The file format. */
     public enum Format {
         csv,
@@ -28,7 +28,7 @@ public final class Export {
     private final Format format;
     private long lines;
 
-    public Export(PrintWriter out, Format format) {
+    public ExportWriter(PrintWriter out, Format format) {
         this.out = out;
         this.format = format;
     }
@@ -47,7 +47,7 @@ public final class Export {
     }
 
     /** Writes the CSV header line. Does nothing for JSON lines. */
-    public void head(Kind kind) {
+    public void header(Kind kind) {
         if (format == Format.csv) {
             out.println(CsvLine.of(Columns.names(kind.fields)));
         }
