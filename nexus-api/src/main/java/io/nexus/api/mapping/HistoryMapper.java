@@ -33,27 +33,27 @@ public final class HistoryMapper {
     public static ExplainResponse response(Explained explained) {
         ExplainResponse.Builder response = ExplainResponse.newBuilder().setAnsweredBy(explained.answeredBy());
         explained.units().forEach(unit -> response.addUnits(unit(unit)));
-        explained.outlooks().forEach(outlook -> response.addOutlooks(dryRun(outlook)));
+        explained.outlooks().forEach(prediction -> response.addOutlooks(dryRun(prediction)));
         explained.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
         return response.build();
     }
 
     private static io.nexus.api.v1.Outlook dryRun(DryRunResult source) {
-        io.nexus.api.v1.Outlook.Builder outlook = io.nexus.api.v1.Outlook.newBuilder()
+        io.nexus.api.v1.Outlook.Builder builder = io.nexus.api.v1.Outlook.newBuilder()
                 .setPoolId(source.poolId())
                 .setWhy(source.explanation())
                 .setNext(source.advice());
         Outcome.Foreseen foreseen = source.prediction();
         if (foreseen != null) {
-            outlook.setGranted(true)
+            builder.setGranted(true)
                     .setIp(foreseen.prefix().address())
                     .setPrefixLength(foreseen.prefix().length())
                     .setProspect(foreseen.prospect().name());
         }
         Problem refusal = source.refusal();
         return refusal == null
-                ? outlook.build()
-                : outlook.setReason(refusal.reason().name()).build();
+                ? builder.build()
+                : builder.setReason(refusal.reason().name()).build();
     }
 
     private static io.nexus.api.v1.UnitView unit(UnitView source) {

@@ -26,7 +26,8 @@ public final class CommandIds {
     /**
      * Returns the command id of a request.
      *
-     * @param kind the kind of request; a request id may be used once per kind
+     * @param kind the kind of request; a request id may be used once per kind. It is hashed, so callers must never
+     *     change their literal.
      * @param requestId null if the caller gave none, which yields a fresh id
      */
     public long of(String kind, String subscriber, @Nullable String requestId) {

@@ -75,6 +75,7 @@ final class PoolGroupCalls {
             return spec.command(pool, holder, binding.causalLength());
         };
         Idempotency idempotency = spec.idempotency();
+        // The literal is hashed into the command id, so it must never change.
         long lookupId =
                 access.ids().of("seat to " + spec.kind(), spec.identity().subscriber(), idempotency.requestId());
         return apply(group, holder, new CallIds(idempotency, commandId, lookupId, true), factory, deadlineNanos);

@@ -68,6 +68,7 @@ final class DefaultGatewayCheck {
             return change.get();
         }
         Prefix gatewayUnit = plan.prefix(unit);
+        // The name is stored with the reservation, and a retry of the update must produce the same one.
         Claimant claimant = Claimant.subscriber("gateway " + gateway.address() + " of pool " + current.id());
         Function<PoolEntry, Command> reserve = entry -> new Command.Reserve(entry.instance(), gatewayUnit, claimant);
         Function<PoolEntry, Command> unreserve = entry -> new Command.Unreserve(entry.instance(), gatewayUnit);
