@@ -35,7 +35,7 @@ final class SessionTracker {
      *
      * @param previous the session's entry before the report; null if this is its first report
      */
-    record Result(AccountingSession session, @Nullable AccountingSession previous, boolean wasKnown) {}
+    record Result(AccountingSession session, @Nullable AccountingSession previous) {}
 
     SessionTracker(SessionReport report, SessionList sessions, Binding binding, long leaseSeconds, long nowMillis) {
         this.report = report;
@@ -88,7 +88,7 @@ final class SessionTracker {
                 .filter(entry -> entry.state() == State.OPEN)
                 .findFirst()
                 .orElse(null);
-        return new Result(session, previous, !replaced.isEmpty());
+        return new Result(session, previous);
     }
 
     /** Ends the session that {@link #open} listed. A member of a bundle stays in the list to be counted. */

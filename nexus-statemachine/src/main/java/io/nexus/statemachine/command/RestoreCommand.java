@@ -6,8 +6,6 @@ import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Restoration;
-import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.UnitRow;
 import java.util.List;
 
 /** What brings a backup back. Each command may be decided again; what is newer than the backup is never changed. */
@@ -43,6 +41,12 @@ public sealed interface RestoreCommand extends Command.Further {
      */
     record RestoreRows(int instance, long backup, long first, long next, List<RowChange> rows, Restoration.Stage then)
             implements OfSegment {
+        // These values repeat the stored format of RowKeys and UnitRow, because the rows package depends on this one.
+        // A stored format never changes, and SessionCodecTest checks the values against encoded rows.
+        private static final int ALLOCATION_KEY_BYTES = 9;
+        private static final byte ALLOCATION_KEY_KIND = 0x03;
+        private static final int ROW_VERSION_WITH_SESSIONS = 5;
+
         public RestoreRows {
             rows = List.copyOf(rows);
         }
@@ -51,11 +55,10 @@ public sealed interface RestoreCommand extends Command.Further {
         @Override
         public int requiredFeatureLevel() {
             for (RowChange row : rows) {
-                byte[] value = row.value();
-                if (RowKeys.isAllocation(row.key())
-                        && value != null
-                        && value.length > 0
-                        && value[0] >= UnitRow.VERSION_SESSIONS) {
+                byte[] key = row.key();
+byte[] value = row.value();
+boolean isAllocation = key.length == ALLOCATION_KEY_BYTES && key[0] == ALLOCATION_KEY_KIND;
+if (isAllocation && value != null && value.length > 0 && value[0] >= ROW_VERSION_WITH_SESSIONS) {
                     return FeatureLevel.LEVEL_1;
                 }
             }
