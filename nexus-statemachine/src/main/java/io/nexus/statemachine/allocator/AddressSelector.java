@@ -8,9 +8,12 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.FormerRow;
 import org.jspecify.annotations.Nullable;
 
-/** Which unit an owner gets, or why none. Changes nothing. Lives for one batch. */
+/**
+ * Selects the unit that a subscriber gets from a pool, or the reason why it gets none. It changes no state and lives
+ * for one batch.
+ */
 final class AddressSelector {
-    /** Leases that are over and are looked at when nothing else is left: housekeeping comes to the others. */
+    /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
     static final int OVER_MAX = 8;
 
     private final BatchTransaction draft;
@@ -19,20 +22,24 @@ final class AddressSelector {
         this.draft = draft;
     }
 
-    /** What comes of a wish. */
+    /** The result of a selection. */
     sealed interface Verdict {}
 
     record Given(Prospect prospect, long unit) implements Verdict {}
 
-    /** @param isFull the pool has nothing that it may give */
+    /**
+     * No unit was selected.
+     *
+     * @param isFull the reason is that the pool has no unit that it may allocate
+     */
     record Refused(Rejected why, boolean isFull) implements Verdict {}
 
     /**
-     * Who wants something.
+     * The input of a selection.
      *
-     * @param held what the owner has in the pool, or may come back to; null: nothing
-     * @param wanted exactly this unit; {@link UnitBitmap#NONE}: any
-     * @param seed for policy RANDOM
+     * @param held the subscriber's allocation in the pool, or the unit that it may return to; null if neither exists
+     * @param wanted the requested unit, or {@link UnitBitmap#NONE} for any
+     * @param seed the seed for policy RANDOM
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Asker(Identity owner, byte[] mac, @Nullable UnitChange held, long wanted, long seed) {}
@@ -77,7 +84,10 @@ final class AddressSelector {
         return new Given(unit == reserved ? Prospect.RESERVED : known, unit);
     }
 
-    /** True if the unit, reserved for a subscriber, is in use by one of its DHCPv6 clients: then another one gets what there is. */
+    /**
+     * Returns true if the unit is reserved for the subscriber and another of its DHCPv6 clients uses it. The requesting
+     * client then gets an ordinary unit.
+     */
     private boolean hasOtherClient(PoolState pool, long reserved, Identity owner) {
         UnitChange held = reserved == UnitBitmap.NONE ? null : draft.at(pool, reserved);
         return held != null
@@ -90,13 +100,20 @@ final class AddressSelector {
         return new Refused(why, false);
     }
 
-    /** @param waitMillis until something that is left can be given again; 0: not known */
+    /**
+     * Rejects a request to a full pool.
+     *
+     * @param waitMillis the time until a held or quarantined unit becomes available; 0 if unknown
+     */
     private static Refused full(PoolState pool, long waitMillis) {
         return new Refused(
                 pool.sessions().isCutOff() ? Refusals.beingReleased(pool) : Refusals.exhausted(pool, waitMillis), true);
     }
 
-    /** What it had, else the next one by policy, else what is held for somebody else and may be given if need be. */
+    /**
+     * Selects a unit for a request that names none. The order of preference is the subscriber's previous unit, the next
+     * free unit by policy, a unit whose hold may be overridden or has ended, and an expired lease.
+     */
     private Verdict any(PoolState pool, Asker asker) {
         UnitChange known = asker.held;
         if (known != null && !pool.plan().isWithheld(known.unit())) {
@@ -124,11 +141,11 @@ final class AddressSelector {
         return full(pool, first == Long.MAX_VALUE ? 0 : first - draft.clockMillis());
     }
 
-    /** Of the first leases that are over, one that nobody has a right to when it is ended now. */
+    /** Returns one of the earliest expired leases whose unit would be available to the subscriber if it ended now. */
     private long over(PoolState pool, Identity owner) {
         for (UnitChange lease : draft.over(pool, OVER_MAX)) {
             long unit = lease.unit();
-            boolean isOnlyOver = pool.sessions().of(lease.row()) == null; // and not released with its gateway before
+            boolean isOnlyOver = pool.sessions().of(lease.row()) == null; // false if a BNG release ended it
             boolean isForAll =
                     !pool.plan().isWithheld(unit) && pool.reservations().at(unit) == null;
             FormerRow left = Remains.released(lease, draft.clockMillis(), draft);
@@ -143,7 +160,7 @@ final class AddressSelector {
         return unit == UnitBitmap.NONE ? null : draft.at(pool, unit).former();
     }
 
-    /** Why somebody may not have exactly this unit, which is inside the pool and not withheld; null: it may. */
+    /** Returns why the subscriber may not have this unit, or null. The unit is in the pool and is not withheld. */
     private @Nullable Rejected refusal(PoolState pool, long unit, Identity owner, byte[] mac) {
         Claimant claimant = pool.reservations().at(unit);
         if (claimant != null && !claimant.is(owner, mac)) {
@@ -158,13 +175,20 @@ final class AddressSelector {
                 : Refusals.taken(pool, unit);
     }
 
-    /** Its holder was told the end in whole seconds, rounded up: until then nobody else gets it. */
+    /**
+     * Returns true if the lease has expired. Its holder was given the deadline rounded up to a whole second, so no
+     * other subscriber may get the address before that second.
+     */
     private boolean isOver(UnitChange held) {
         long clockMillis = draft.clockMillis();
         return held.row().endedBy(clockMillis - clockMillis % ExpiryIndex.BUCKET_MILLIS);
     }
 
-    /** @param left what is left of the last allocation; null: nothing */
+    /**
+     * Checks the hold and quarantine of a unit.
+     *
+     * @param left the row that the last allocation left behind, or null
+     */
     private @Nullable Rejected refusal(PoolState pool, long unit, @Nullable FormerRow left, Identity owner) {
         long now = draft.clockMillis();
         if (left == null || left.freeAtMillis() <= now) {

@@ -30,19 +30,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entering allocations that were decided elsewhere: by a branch of the stream that a rebuilt segment left. Nobody is
- * given what somebody else has, and nobody gets two; an address that its owner may still use though he has something
- * else by now rests for as long as he may. Lives as long as the engine; single-threaded.
+ * Applies the commands of disaster recovery in a segment. It adopts orphans: allocations that the lost Raft group
+ * committed and that the rebuilt segment lacks. Until adoption is complete, it rejects commands that could conflict
+ * with an orphan.
+ *
+ * <p>Adoption never takes an address from its current holder and never gives a subscriber two units of a pool. If an
+ * orphan's holder has another address by now, the orphan's address is quarantined for as long as that holder may still
+ * use it.
+ *
+ * <p>An instance lives as long as the engine and is single-threaded.
  */
 final class Adoption {
-    /** What an owner without a deadline may use for so long without anybody noticing. */
+    /** The longest quarantine, which applies to allocations without a deadline: one year. */
     static final long REST_MILLIS_MAX = 365L * 24 * 3600 * 1000;
 
-    /** Somebody may have something in what would be reserved, given up or ended, and it would be entered later. */
+    /**
+     * Commands that are rejected during recovery, because an orphan adopted later may lie in the units that they
+     * affect.
+     */
     private static final Set<Class<? extends Command>> UNSAFE =
             Set.of(Command.Reserve.class, ShrinkPool.class, Command.SealPool.class, Command.ReleaseGateway.class);
 
-    /** They wait if their owner seems to have nothing. */
+    /** Commands that are rejected during recovery if the segment has no row for their subscriber. */
     private static final Set<Class<? extends Command>> PERSONAL = Set.of(
             Command.Allocate.class,
             Command.Offer.class,
@@ -56,7 +65,7 @@ final class Adoption {
     private @Nullable RecoveryRow stored;
     private @Nullable RecoveryRow row;
 
-    /** Of backups, whose rows are entered by {@link RestoredRows}. */
+    /** Returns the progress of backup restores, whose rows {@link RestoredRows} applies. */
     RestoredPools restored() {
         return restored;
     }
@@ -72,9 +81,9 @@ final class Adoption {
         row = stored;
     }
 
-    /* --------------- holding --------------- */
+    /* --------------- blocking commands during recovery --------------- */
 
-    /** Nothing where it has begun: the entry may be proposed again before its first proposal is applied. */
+    /** Starts an incarnation. A duplicate changes nothing: the command may be proposed again before it is applied. */
     Outcome begin(Incarnation incarnation) {
         if (row != null && row.incarnation() >= incarnation.number()) {
             return Accepted.UNCHANGED;
@@ -83,7 +92,7 @@ final class Adoption {
         return Accepted.CHANGED;
     }
 
-    /** Why the command has to wait until it is settled what others have; null if it has not. */
+    /** Returns the rejection for a command that must wait until recovery or a restore is complete, or null. */
     @Nullable
     Rejected refusal(Command command, BatchTransaction draft, Map<Integer, PoolState> pools) {
         RecoveryRow now = row;
@@ -107,7 +116,7 @@ final class Adoption {
     private static Rejected unsettled() {
         return Rejected.because(
                 Reason.SEGMENT_RECOVERING,
-                "the segment was rebuilt, and it is not settled yet who has what: try again");
+                "The segment was rebuilt and is still recovering its allocations. Try again shortly.");
     }
 
     private static boolean hasNothing(BatchTransaction draft, Map<Integer, PoolState> pools, TakeSeat take) {
@@ -125,12 +134,13 @@ final class Adoption {
         return pool != null && subject.owner() != null && draft.find(pool, subject.owner()) == null;
     }
 
-    /* --------------- adopting --------------- */
+    /* --------------- adopting orphans --------------- */
 
     /**
-     * Answers for each of the orphans what is so now: the allocation of its unit, or, if that is in quarantine, what its
-     * owner has instead; nothing for one that no pool here has room for, whose unit is reserved for somebody else, or that
-     * is history: its time is over, or its owner gave it back since.
+     * Adopts the orphans of a command. For each orphan the outcome lists the current allocation of its unit or, if the
+     * unit is quarantined, the allocation that its holder has instead. The outcome omits an orphan that fits no pool of
+     * this segment, whose unit is reserved for another subscriber, that has expired, or that its holder has released
+     * since.
      */
     Outcome adopt(AdoptOrphans command, BatchTransaction draft, Map<Integer, PoolState> pools) {
         RecoveryRow now = row;
@@ -189,12 +199,12 @@ final class Adoption {
         }
         FormerRow before = held.former();
         if (before != null && restsLongEnough(before, theirs)) {
-            return instead; // another copy had it too
+            return instead; // another replica reported the same orphan
         }
         Claimant claimant = pool.reservations().at(orphan.unit());
         boolean isReserved = claimant != null && !claimant.is(theirs.owner(), theirs.mac());
         if (known != null && instead == null && !isReserved && known.unit() != orphan.unit()) {
-            draft.abandon(known); // nobody has two in one pool, be it a right to return
+            draft.abandon(known); // one allocation or right to return per subscriber and pool
         }
         int generation = Math.max(theirs.causalLength(), pool.nextCausalLength());
         long earliest = draft.history().lastEnd(pool, orphan.unit());
@@ -214,12 +224,15 @@ final class Adoption {
         return isHis && left.restedAtMillis() >= Math.min(end, left.endedAtMillis() + REST_MILLIS_MAX);
     }
 
-    /** What leaves is his until he is done with it, as everybody's who has something there. */
+    /**
+     * Returns true if the unit may have a holder. A holder keeps a unit in the part that a shrinking pool gives up
+     * until the shrink is complete.
+     */
     static boolean mayBeHis(AddressPlan plan, long unit) {
         return plan.stays(unit) ? !plan.isWithheld(unit) : !plan.isGivenUp(unit);
     }
 
-    /** Null if it is none, or damaged. */
+    /** Returns null if the value is not an allocation row or is malformed. */
     static @Nullable AllocationRow decode(byte[] value) {
         try {
             return UnitRow.decode(value) instanceof AllocationRow allocation ? allocation : null;
@@ -229,10 +242,11 @@ final class Adoption {
     }
 
     /**
-     * The row as it is entered here. Its times are between the earliest and now, by the clock here, which may be behind the
-     * one there: a renewal must not come before them. Its deadline stays, as its owner was told of it.
+     * Converts an imported row for this segment. Its timestamps are clamped between {@code earliestMillis} and the
+     * local clock, which may be behind the source's clock, so that no renewal precedes them. The deadline stays,
+     * because the holder knows it.
      *
-     * @param earliestMillis others had the unit here until then: two tenures of one unit at one time must never be
+     * @param earliestMillis the end of the unit's last history entry; the entries of one unit must never overlap
      */
     static AllocationRow entered(AllocationRow theirs, int generation, long earliestMillis, BatchTransaction draft) {
         long now = draft.clockMillis();
@@ -241,7 +255,10 @@ final class Adoption {
         return entered(theirs, generation, allocatedAt, attachedAt, draft);
     }
 
-    /** Its owner has had it here all the time, and elsewhere only from now on: until now it is noted where he had it. */
+    /**
+     * Extends a local allocation with an imported row of the same holder. The allocation time stays. A different
+     * attachment applies only from now on, so the history keeps the local attachment until now.
+     */
     private static AllocationRow extended(AllocationRow ours, AllocationRow theirs, BatchTransaction draft) {
         boolean isThere = theirs.attachment().equals(ours.attachment());
         long attachedAt = isThere ? ours.attachedAtMillis() : Math.max(draft.clockMillis(), ours.allocatedAtMillis());
@@ -274,9 +291,9 @@ final class Adoption {
     }
 
     /**
-     * What stays of an allocation that its owner may still use though it is not his any more.
+     * Returns the quarantine row for an allocation that is superseded while its holder may still use the address.
      *
-     * @param before what was left of the unit until now: it rests for no less than that
+     * @param before the unit's previous former row; the new quarantine lasts at least as long as that row's
      */
     static FormerRow rest(AllocationRow given, @Nullable FormerRow before, BatchTransaction draft) {
         long now = draft.clockMillis();
@@ -293,7 +310,7 @@ final class Adoption {
                 Math.min(Math.max(left, 0), REST_MILLIS_MAX));
     }
 
-    /** The rows' changes in this batch, if there are any. */
+    /** Appends this batch's changes to the recovery and restoration rows. */
     void write(List<RowUpdate> to) {
         restored.write(to);
         RecoveryRow now = row;

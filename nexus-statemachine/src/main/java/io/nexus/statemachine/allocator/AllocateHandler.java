@@ -18,8 +18,8 @@ import io.nexus.statemachine.rows.RecentRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocate and offer. Whatever shows that the owner uses what it was offered, a confirm, an allocate or a renew, makes it
- * an allocation. Lives for one batch.
+ * Applies Allocate and Offer commands. An offer becomes an allocation through any command that shows that the
+ * subscriber uses the address: Confirm, Allocate or Renew. An instance lives for one batch.
  */
 final class AllocateHandler {
     private final BatchTransaction draft;
@@ -43,7 +43,7 @@ final class AllocateHandler {
         this.choice = new AddressSelector(draft);
     }
 
-    /** What an allocate or an offer asks for, once its terms are known to be possible. */
+    /** The common fields of an Allocate or Offer command, with its lease time resolved. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Wish(
             int instance,
@@ -82,7 +82,7 @@ final class AllocateHandler {
         if (pool == null) {
             return Refusals.unknownPool(command.instance());
         }
-        String problem = command.ttlSeconds() < 0 ? "must not be negative: " + command.ttlSeconds() : null;
+        String problem = command.ttlSeconds() < 0 ? "must not be negative, but is " + command.ttlSeconds() : null;
         LeaseTerms terms = LeaseTerms.ofOffer(command.ttlSeconds(), pool.terms());
         return give(
                 commandId,
@@ -98,7 +98,11 @@ final class AllocateHandler {
                 pool);
     }
 
-    /** @param ttlProblem null: the terms are possible */
+    /**
+     * Applies a request, or returns the first outcome of a duplicate.
+     *
+     * @param ttlProblem the error in the lease time, or null if it is valid
+     */
     private Outcome give(long commandId, Wish wish, @Nullable String ttlProblem, PoolState pool) {
         RecentRow.Entry known = replays.find(commandId);
         if (known != null) {
@@ -109,7 +113,7 @@ final class AllocateHandler {
         }
         UnitChange held = draft.ofOwner(pool, wish.owner);
         if (held != null && held.isAllocated() && held.row().commandId() == commandId) {
-            return answered(held, wish); // what was answered once is not checked again: the pool may be another since
+            return answered(held, wish); // a duplicate is not validated again: the pool may have changed
         }
         Rejected invalid = problem(wish, ttlProblem, pool);
         return invalid != null ? invalid : fresh(commandId, wish, held, pool);
@@ -118,7 +122,7 @@ final class AllocateHandler {
     private static Outcome answered(UnitChange held, Wish wish) {
         long wanted = unit(wish, held.pool());
         return wanted != UnitBitmap.NONE && wanted != held.unit()
-                ? Refusals.idReused("an allocate that named another address")
+                ? Refusals.idReused("an allocation of another address")
                 : Accepted.of(true, held.allocation());
     }
 
@@ -126,8 +130,7 @@ final class AllocateHandler {
         AddressSelector.Asker asker = asker(wish, held, pool, commandId);
         AddressSelector.Verdict verdict = choice.decide(pool, asker);
         if (verdict instanceof AddressSelector.Refused refused && refused.isFull() && releases.goOn(pool)) {
-            // What a gateway's release ended is given to others when its rows say so: earlier only if nothing else is
-            // left.
+            // Units of a released BNG become available as their rows are updated. A full pool updates them early.
             verdict = choice.decide(pool, asker);
         }
         if (verdict instanceof AddressSelector.Refused refused) {
@@ -143,14 +146,14 @@ final class AllocateHandler {
         }
         UnitChange over = draft.at(pool, given.unit());
         if (over.isAllocated()) {
-            endings.expire(over); // chosen because its time is over
+            endings.expire(over); // the selector chose an expired lease
         }
         AllocationRow row = row(commandId, wish, pool.nextCausalLength(), wish.isOffer ? offered(left) : Stage.ACTIVE);
         boolean inTurn = given.prospect() == Prospect.NEXT_FREE;
         return Accepted.of(true, draft.give(pool, given.unit(), row, inTurn).allocation());
     }
 
-    /** What the command would be answered if it came now, for the first time. */
+    /** Returns the outcome that the command would have as a new request, without changing anything. */
     Outcome foresee(Allocate command, @Nullable PoolState pool) {
         if (pool == null || pool.isSealed()) {
             return pool == null ? Refusals.unknownPool(command.instance()) : Refusals.sealed(pool);
@@ -170,7 +173,7 @@ final class AllocateHandler {
         return new AddressSelector.Asker(wish.owner, wish.mac, held, unit(wish, pool), seed);
     }
 
-    /** Of the address that is asked for; {@link UnitBitmap#NONE}: any will do. */
+    /** Returns the unit of the requested address, or {@link UnitBitmap#NONE} if the request names none. */
     private static long unit(Wish wish, PoolState pool) {
         return wish.requested == null
                 ? UnitBitmap.NONE
@@ -188,7 +191,11 @@ final class AllocateHandler {
         return pool.plan().unit(wish.requested).isEmpty() ? Refusals.notOfPool(pool, wish.requested) : null;
     }
 
-    /** @param left what its last owner, to whom it is offered, had of it; null: nothing */
+    /**
+     * Returns the stage of a new offer.
+     *
+     * @param left the unit's former row if the unit is offered to its last holder, otherwise null
+     */
     private static Stage offered(@Nullable FormerRow left) {
         if (left == null) {
             return Stage.OFFERED;
@@ -213,7 +220,7 @@ final class AllocateHandler {
                 wish.attachment);
     }
 
-    /** The owner holds what it asks for already. */
+    /** Handles a new request from a subscriber that already holds the unit. */
     private Outcome repeat(long commandId, UnitChange held, Wish wish) {
         if (!wish.isOffer) {
             renewals.extend(held, wish.terms, Stage.ACTIVE, wish.attachment);
@@ -224,9 +231,9 @@ final class AllocateHandler {
         return Accepted.of(false, held.allocation());
     }
 
-    /* --------------- the same id again --------------- */
+    /* --------------- duplicate command ids --------------- */
 
-    /** An allocate whose id is remembered: its allocation is over, or was there before it. */
+    /** Handles a duplicate whose id is recorded: its allocation has ended, or existed before its first attempt. */
     private Outcome again(long commandId, RecentRow.Entry known, Wish command, PoolState pool) {
         if (known instanceof RecentRow.Repeated repeated) {
             return againRepeated(repeated, command, pool);
@@ -242,13 +249,14 @@ final class AllocateHandler {
         }
         RecentRow.Entry first = replays.find(known.firstCommandId());
         RecentRow.Ended ended = first == null ? null : endedOf(first, known.firstCommandId());
-        // Only a lease that ended on time can be forgotten before its last repetition.
+        // Only a lease that expired can be forgotten before the last request that repeated it.
         return ended == null
-                ? Rejected.because(Reason.NO_SUCH_ALLOCATION, "what this request was answered with has ended since")
+                ? Rejected.because(
+                        Reason.NO_SUCH_ALLOCATION, "The allocation that this request returned earlier has ended.")
                 : answer(false, ended, command, pool);
     }
 
-    /** The allocation that the command had made and that is over; null if the entry is about another command. */
+    /** Returns the ended allocation that the command created, or null if the entry describes another command. */
     static RecentRow.@Nullable Ended endedOf(RecentRow.Entry known, long commandId) {
         RecentRow.Ended ended = null;
         if (known instanceof RecentRow.Released released) {
@@ -261,11 +269,11 @@ final class AllocateHandler {
 
     private static Outcome answer(boolean changed, RecentRow.Ended ended, Wish command, PoolState pool) {
         if (ended.instance() != command.instance() || !ended.row().owner().equals(command.owner())) {
-            return Refusals.idReused("another allocate");
+            return Refusals.idReused("another allocation");
         }
         Allocation first = ended.row().toAllocation(pool.entry(), ended.unit());
         boolean isSame = command.requested() == null || command.requested().equals(first.prefix());
-        return isSame ? Accepted.of(changed, first) : Refusals.idReused("an allocate that named another address");
+        return isSame ? Accepted.of(changed, first) : Refusals.idReused("an allocation of another address");
     }
 
     static long poolTtl(PoolState pool) {

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * What a batch is about to do: the stored rows with the changes of its earlier commands laid over them, so that each
- * command sees what those before it did. Bitmaps, counters and the expiry index change with the draft, so they always
- * agree with it. Lives for one batch.
+ * The uncommitted changes of one batch, laid over the stored rows, so that each command sees the effects of the
+ * commands before it. Every change also updates the pool's bitmaps and counters and the expiry index, so these always
+ * agree with the transaction. An instance lives for one batch.
  */
 final class BatchTransaction implements AutoCloseable {
     private final Rows rows;
@@ -52,7 +52,7 @@ final class BatchTransaction implements AutoCloseable {
         this.history = new HistoryNotes(rows, clockMillis);
     }
 
-    /** The state's clock in this batch. */
+    /** Returns the state machine's clock, which is constant during a batch. */
     long clockMillis() {
         return clockMillis;
     }
@@ -67,14 +67,14 @@ final class BatchTransaction implements AutoCloseable {
 
     /* --------------- reading --------------- */
 
-    /** What the owner holds in the pool; null: nothing. */
+    /** Returns the identity's allocation in the pool, or null. */
     @Nullable
     UnitChange find(PoolState pool, Identity owner) {
         UnitChange known = ofOwner(pool, owner);
         return known != null && known.isAllocated() ? known : null;
     }
 
-    /** What the owner holds in the pool, or may come back to; null: nothing. */
+    /** Returns the identity's allocation in the pool or the unit that it may return to, or null. */
     @Nullable
     UnitChange ofOwner(PoolState pool, Identity owner) {
         long hash = SubscriberHash.of(owner.subscriber());
@@ -95,7 +95,7 @@ final class BatchTransaction implements AutoCloseable {
     private @Nullable UnitChange findStored(PoolState pool, Identity owner, long hash) {
         List<UnitChange> found = new ArrayList<>(1);
         holders.holdings(hash, (key, value) -> {
-            // A unit that the batch changed was found above if it is still the owner's.
+            // If the batch changed a unit and it still belongs to the identity, the caller has found it already.
             if (RowKeys.instance(key) == pool.instance() && !changed.containsKey(id(pool, RowKeys.unit(key)))) {
                 UnitRow row = UnitRow.decode(value);
                 if (row.owner().equals(owner)) {
@@ -103,11 +103,11 @@ final class BatchTransaction implements AutoCloseable {
                 }
             }
         });
-        Invariant.check(found.size() <= 1, "%d allocations of one owner in pool %d", found.size(), pool.instance());
+        Invariant.check(found.size() <= 1, "one identity has %d allocations in pool %d", found.size(), pool.instance());
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** How many allocations the subscriber has in the pool, under whatever DUID. */
+    /** Counts the subscriber's allocations in the pool under all DUIDs. */
     int count(PoolState pool, String subscriber) {
         long hash = SubscriberHash.of(subscriber);
         int[] count = {0};
@@ -146,7 +146,7 @@ final class BatchTransaction implements AutoCloseable {
         return found;
     }
 
-    /** What this batch gave through the gateway, or renewed, and nobody has given back since. */
+    /** Returns the units with this gateway id that this batch allocated or renewed and has not released. */
     List<Long> givenThrough(PoolState pool, String gateway) {
         return changedInOrder.stream()
                 .filter(held -> held.pool() == pool
@@ -157,7 +157,7 @@ final class BatchTransaction implements AutoCloseable {
                 .toList();
     }
 
-    /** The units of the pool to which the subscriber leads, as they are stored. */
+    /** Returns the pool's units that the stored subscriber index lists for the subscriber. */
     List<Long> unitsOf(PoolState pool, String subscriber) {
         List<Long> units = new ArrayList<>();
         holders.holdings(SubscriberHash.of(subscriber), (key, value) -> {
@@ -179,7 +179,7 @@ final class BatchTransaction implements AutoCloseable {
         return instances;
     }
 
-    /** The unit with its row, if it has one; also a number that is no unit of the pool. */
+    /** Returns the state of a unit. A free unit and an index outside the pool have no row. */
     UnitChange at(PoolState pool, long unit) {
         UnitChange held = pool.isInside(unit) ? changed.get(id(pool, unit)) : null;
         if (held != null) {
@@ -190,7 +190,7 @@ final class BatchTransaction implements AutoCloseable {
         }
         byte[] value = Invariant.present(
                 rows.get(RowKeys.allocation(pool.instance(), unit)),
-                "unit %d of pool %d is taken by no row",
+                "unit %d of pool %d is taken but has no row",
                 unit,
                 pool.instance());
         return stored(pool, unit, value, UnitRow.decode(value));
@@ -198,11 +198,11 @@ final class BatchTransaction implements AutoCloseable {
 
     private static UnitChange stored(PoolState pool, long unit, byte[] value, UnitRow row) {
         boolean agrees = row instanceof AllocationRow ? pool.isAllocated(unit) : pool.isFormer(unit);
-        Invariant.check(agrees, "unit %d of pool %d has a row that its pool does not know", unit, pool.instance());
+        Invariant.check(agrees, "the row of unit %d in pool %d contradicts the pool's bitmaps", unit, pool.instance());
         return new UnitChange(pool, unit, value, row);
     }
 
-    /** The first leases of the pool whose time is over and that nobody has ended yet. */
+    /** Returns the pool's earliest leases that are past their deadline and have not been ended yet. */
     List<UnitChange> over(PoolState pool, int limit) {
         long[] units = expiry.over(pool.instance(), pool.given(), clockMillis, limit);
         return Arrays.stream(units).mapToObj(unit -> at(pool, unit)).toList();
@@ -210,24 +210,24 @@ final class BatchTransaction implements AutoCloseable {
 
     /* --------------- changing --------------- */
 
-    /** Who had what, as far as this batch adds to it or forgets it. */
+    /** Returns the history rows that this batch adds or deletes. */
     HistoryNotes history() {
         return history;
     }
 
-    /** What is changed of pools beyond their units. */
+    /** Returns this batch's changes to pool, counter, cutoff and reservation rows. */
     PoolUpdates pools() {
         return pools;
     }
 
     /**
-     * Gives a unit that nobody has.
+     * Allocates a unit that has no holder.
      *
-     * @param inTurn it was the next by the pool's policy
+     * @param inTurn the pool's policy chose the unit, so the ROTATE cursor moves past it
      */
     UnitChange give(PoolState pool, long unit, AllocationRow row, boolean inTurn) {
         UnitChange held = at(pool, unit);
-        Invariant.check(!held.isAllocated(), "unit %d of pool %d has two rows", unit, pool.instance());
+        Invariant.check(!held.isAllocated(), "unit %d of pool %d is allocated twice", unit, pool.instance());
         FormerRow left = held.former();
         if (left != null) {
             unschedule(held, left);
@@ -239,7 +239,7 @@ final class BatchTransaction implements AutoCloseable {
         return held;
     }
 
-    /** Extends an allocation, and notes where its owner had it until now if that is elsewhere. */
+    /** Replaces the row of an allocation. If the attachment changes, the old one becomes a history entry. */
     void replace(UnitChange held, AllocationRow row) {
         if (!row.attachment().equals(held.row().attachment())) {
             history.note(held, EndReason.MOVED, clockMillis);
@@ -250,15 +250,19 @@ final class BatchTransaction implements AutoCloseable {
     }
 
     /**
-     * Ends an allocation, and notes who had it until now.
+     * Ends an allocation now and adds its history entry.
      *
-     * @param left null: its unit is free
+     * @param left the row that keeps the unit on hold or in quarantine; null frees the unit
      */
     void end(UnitChange held, @Nullable FormerRow left, EndReason reason) {
         end(held, left, reason, clockMillis);
     }
 
-    /** @param endedAtMillis now, or earlier if it was decided then */
+    /**
+     * Ends an allocation and adds its history entry.
+     *
+     * @param endedAtMillis now, or the earlier time of the BNG release that ended it
+     */
     void end(UnitChange held, @Nullable FormerRow left, EndReason reason, long endedAtMillis) {
         history.note(held, reason, endedAtMillis);
         unschedule(held);
@@ -266,16 +270,16 @@ final class BatchTransaction implements AutoCloseable {
         become(held, left);
     }
 
-    /** Something is left of an allocation, decided elsewhere or before, of a unit that has no row. */
+    /** Puts a unit that has no row on hold or in quarantine. */
     void remain(UnitChange held, FormerRow left) {
         held.pool().found(held.unit(), left);
         become(held, left);
     }
 
     /**
-     * What is left of an allocation becomes something else.
+     * Replaces the former row of a unit.
      *
-     * @param after null: its unit is free
+     * @param after the new row; null frees the unit
      */
     void become(UnitChange held, FormerRow before, @Nullable FormerRow after) {
         unschedule(held, before);
@@ -283,7 +287,7 @@ final class BatchTransaction implements AutoCloseable {
         become(held, after);
     }
 
-    /** The owner takes something else than it had: it has no right to that any more. */
+    /** Removes a subscriber's right to return to a unit, because the subscriber gets another unit. */
     void abandon(UnitChange had) {
         FormerRow left = had.former();
         if (left != null) {
@@ -299,21 +303,26 @@ final class BatchTransaction implements AutoCloseable {
         pools.touch(held.pool());
     }
 
-    /** Ends a reservation, and notes for whom it was until now. */
+    /** Ends a reservation and adds its history entry. */
     void unreserve(PoolState pool, long unit) {
         ReservationRow ended = Invariant.present(
-                pools.reservation(pool, unit), "unit %d of pool %d is reserved by no row", unit, pool.instance());
+                pools.reservation(pool, unit),
+                "unit %d of pool %d is reserved but has no reservation row",
+                unit,
+                pool.instance());
         pool.unreserve(unit);
         pools.put(pool, unit, null);
         history.note(pool, unit, ended);
     }
 
-    /** The end of the hold is not waited for any more: the unit is given to somebody else when it is needed. */
+    /** Stops tracking the end of a unit's hold. The row stays, and the unit is reallocated when the pool needs it. */
     void leave(UnitChange held, FormerRow left) {
         unschedule(held, left);
     }
 
-    /** The ends of what is left of the units are waited for again; of those that were not any more, they have passed. */
+    /**
+     * Tracks the ends of these units' holds again. A unit that was no longer tracked is past its end and due at once.
+     */
     void await(PoolState pool, RoaringBitmap left) {
         expiry.putMissing(pool.instance(), left);
     }
@@ -346,14 +355,17 @@ final class BatchTransaction implements AutoCloseable {
         }
     }
 
-    /** In the index under its time; under 0 if its pool was sealed since; not at all if it is not waited for any more. */
+    /**
+     * Removes a former row from the expiry index. The unit is indexed under its end time, under 0 if its pool is
+     * sealed, or not at all if it is no longer tracked.
+     */
     private void unschedule(UnitChange held, FormerRow left) {
         expiry.discard(held.pool().instance(), held.unit(), held.pool().isSealed() ? 0 : left.freeAtMillis());
     }
 
-    /* --------------- the step --------------- */
+    /* --------------- the change set --------------- */
 
-    /** Everything that the batch changed, one update for each row. Nothing may be changed afterwards. */
+    /** Returns one update for each row that the batch changed. The caller must change nothing afterwards. */
     List<RowUpdate> updates() {
         List<RowUpdate> updates = new ArrayList<>(changedInOrder.size() + 4);
         pools.addPools(updates);
@@ -369,7 +381,7 @@ final class BatchTransaction implements AutoCloseable {
         return updates;
     }
 
-    /** Nothing is read any more. */
+    /** Closes the subscriber index reader. The caller must read nothing afterwards. */
     @Override
     public void close() {
         holders.close();

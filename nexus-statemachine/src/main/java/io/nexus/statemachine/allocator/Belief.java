@@ -4,16 +4,21 @@ import io.nexus.statemachine.rows.CountersRow;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * What an allocator holds in memory of some units of one pool: a copy, made between two batches.
+ * A snapshot of the allocator's in-memory state for a range of units of one pool, taken between two batches. The audit
+ * compares this snapshot (what the allocator "believes") with the stored rows. A unit is the index of an address or
+ * prefix in its pool.
  *
- * @param first unit, 0 to 2^32-1
- * @param end the first unit that it says nothing of
- * @param taken units that the search for a free one passes over
- * @param given units that somebody has
- * @param left units that nobody has and that are not free for everybody
- * @param reserved units that are somebody's to have
- * @param searchable false if what the search passes over at once is not what it passes over one by one
- * @param counters of the whole pool
+ * @param instance the pool instance
+ * @param revision the pool revision
+ * @param sealed whether the pool is sealed for deletion
+ * @param first the first unit of the range, 0 to 2^32-1
+ * @param end the end of the range, exclusive
+ * @param taken the units that the search for a free unit skips
+ * @param given the allocated units
+ * @param left the units that are on hold or quarantined
+ * @param reserved the reserved units
+ * @param searchable false if the per-chunk summary that speeds up the search contradicts {@code taken}
+ * @param counters the counters of the whole pool
  */
 public record Belief(
         int instance,
@@ -27,11 +32,11 @@ public record Belief(
         RoaringBitmap reserved,
         boolean searchable,
         CountersRow counters) {
-    /** Units that are copied together: half a megabyte at most, in less than a millisecond. */
+    /** The largest range of one snapshot. It takes at most half a megabyte and less than a millisecond to copy. */
     static final long UNITS = 1L << 20;
 
-    /** A copy of the units from first on, up to end. */
+    /** Copies the units from {@code first} to {@code end}, exclusive. */
     static RoaringBitmap part(RoaringBitmap units, long first, long end) {
-        return units.selectRange(first, end).clone(); // the selection alone shares memory with the original
+        return units.selectRange(first, end).clone(); // the selection shares memory with the original
     }
 }

@@ -46,7 +46,7 @@ final class BngIndex {
                 .toList();
     }
 
-    /** The first units with a session at the BNG, from one on. */
+    /** Returns up to {@code max} units with a session at the BNG, in ascending order from {@code unit}. */
     List<Long> from(Bng bng, long unit, int max) {
         List<Long> found = new ArrayList<>();
         RoaringBitmap ofBng = units.get(bng);

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that are remembered, as one batch sees them: those of earlier steps in their RECENT rows, read when one
- * is met again, and those of the batch itself. Lives for one batch.
+ * Looks up and records command ids, so that a handler can recognise a duplicate. Ids of earlier batches are in RECENT
+ * rows, which are read only when an id recurs; ids of the current batch are in memory. An instance lives for one batch.
  */
 final class CommandDeduplicator {
     private final Rows rows;
@@ -28,7 +28,7 @@ final class CommandDeduplicator {
         this.recent = recent;
     }
 
-    /** What is remembered of the command; null: nothing, it is new or was forgotten. */
+    /** Returns the entry for a command id, or null if the id is new or has been evicted. */
     RecentRow.@Nullable Entry find(long commandId) {
         RecentRow.Entry ownBatch = addedById.get(commandId);
         if (ownBatch != null) {
@@ -38,9 +38,9 @@ final class CommandDeduplicator {
         if (seq == 0) {
             return null;
         }
-        // Commands are proposed again by the batch, so the row of one is mostly the row of many.
+        // Commands are retried in whole batches, so one row usually serves many lookups.
         RecentRow.Entry entry = rowsRead.computeIfAbsent(seq, this::read).get(commandId);
-        return Invariant.present(entry, "step %d does not know the command %x", seq, commandId);
+        return Invariant.present(entry, "the RECENT row of seq %d lacks command %x", seq, commandId);
     }
 
     private Map<Long, RecentRow.Entry> read(long seq) {
@@ -61,8 +61,8 @@ final class CommandDeduplicator {
     }
 
     /**
-     * An allocation ends that no release of its owner answers for: the command that made it gets its first answer still.
-     * One older than what is remembered at all is not written down again.
+     * Records an allocation that ends without a release by its holder, so that a duplicate of the command that created
+     * it still gets the first outcome. An allocation older than the deduplication window is not recorded.
      */
     void rememberEnd(UnitChange held, long clockMillis) {
         if (clockMillis - held.row().allocatedAtMillis() < RecentCommands.KEEP_MILLIS) {
@@ -74,7 +74,7 @@ final class CommandDeduplicator {
         return !added.isEmpty();
     }
 
-    /** Writes what is to be remembered from this step on, and drops what is too old. */
+    /** Appends the RECENT row of this batch and the deletions of rows that have left the window. */
     void write(long clockMillis, long seq, List<RowUpdate> to) {
         if (!added.isEmpty()) {
             RecentRow row = new RecentRow(clockMillis, added);
@@ -91,6 +91,6 @@ final class CommandDeduplicator {
     }
 
     private byte[] stored(long seq) {
-        return Invariant.present(rows.get(RowKeys.recent(seq)), "no row of the recent commands of step %d", seq);
+        return Invariant.present(rows.get(RowKeys.recent(seq)), "the RECENT row of seq %d is missing", seq);
     }
 }

@@ -26,9 +26,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command is about, besides its pool: whose holdings, which units.
+ * The subscriber and the units that a command refers to in one pool. The engine uses the scope to finish pending BNG
+ * releases first, and to decide whether the command must wait for recovery.
  *
- * @param instance of the pool; {@link #NO_POOL}: of none, or of the whole pool
+ * @param instance the pool instance, or {@link #NO_POOL} if the command refers to no pool or to a whole pool
  */
 @SuppressWarnings("ArrayRecordComponent")
 record CommandScope(
@@ -43,7 +44,7 @@ record CommandScope(
     private static final long[] NO_UNITS = new long[0];
     private static final CommandScope NOTHING = new CommandScope(NO_POOL, null, NO_MAC, null, NO_UNITS);
 
-    /** More than one where a command looks into several pools. */
+    /** Returns the scopes of a command. A command that reads several pools has one scope for each. */
     static List<CommandScope> allOf(Command command) {
         if (command instanceof TakeSeat take) {
             List<CommandScope> all = ofEach(take.group(), take.owner(), take.mac(), take.requested());

@@ -11,17 +11,18 @@ import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Which leases, offers and holds end when: about two bytes for each, in buckets of one second of their deadline, so a lease is offered
- * up to a second late and never early. A lease lies in exactly one bucket, that of its current deadline. Every
- * method may be called on any thread; none blocks for longer than a slice takes to be cut.
+ * Indexes the deadlines of leases, offers and holds, at about two bytes each. A unit is in exactly one bucket, which
+ * covers the second of its current deadline, so it is reported as due up to a second late and never early.
+ *
+ * <p>Thread-safe. No method blocks for longer than it takes to collect one slice of due units.
  */
 final class ExpiryIndex {
     static final long BUCKET_MILLIS = 1_000;
 
-    /** How long an offered lease is left alone: its Expire entry is on its way through the log. */
+    /** The time before a due unit is reported again. Its Expire command is in flight meanwhile. */
     static final long REOFFER_MILLIS = 5_000;
 
-    /** The deadline of what is due whatever its row says. */
+    /** The deadline of a unit that is due immediately, whatever its row says. */
     static final long AT_ONCE = 0;
 
     private static final long UNSIGNED = 0xffff_ffffL;
@@ -30,7 +31,7 @@ final class ExpiryIndex {
     private final NavigableMap<Long, Bucket> buckets = new TreeMap<>();
     private long size;
 
-    /** Leases in the index. */
+    /** Returns the number of units in the index. */
     long size() {
         synchronized (lock) {
             return size;
@@ -50,7 +51,7 @@ final class ExpiryIndex {
             boolean added = bucket.units
                     .computeIfAbsent(instance, i -> new RoaringBitmap())
                     .checkedAdd((int) unit);
-            Invariant.check(added, "lease of unit %d in %d is in the expiry index already", unit, instance);
+            Invariant.check(added, "unit %d of pool %d is already in the expiry index", unit, instance);
             size++;
         }
     }
@@ -61,7 +62,7 @@ final class ExpiryIndex {
             RoaringBitmap units = bucket == null ? null : bucket.units.get(instance);
             Invariant.check(
                     units != null && units.checkedRemove((int) unit),
-                    "lease of unit %d in %d is not in the expiry index",
+                    "unit %d of pool %d is not in the expiry index",
                     unit,
                     instance);
             size--;
@@ -74,7 +75,7 @@ final class ExpiryIndex {
         }
     }
 
-    /** Like {@link #remove}, of what may not be in the index, or be due at once. */
+    /** Like {@link #remove}, for a unit that may be absent or indexed under {@link #AT_ONCE}. */
     void discard(int instance, long unit, long deadlineMillis) {
         synchronized (lock) {
             if (contains(instance, unit, deadlineMillis)) {
@@ -85,7 +86,7 @@ final class ExpiryIndex {
         }
     }
 
-    /** Offers those of the units that are not in the index as soon as possible. */
+    /** Adds the units that are not in the index yet as due immediately. */
     void putMissing(int instance, RoaringBitmap units) {
         synchronized (lock) {
             RoaringBitmap missing = units.clone();
@@ -103,7 +104,7 @@ final class ExpiryIndex {
         }
     }
 
-    /** Takes everything of a pool out and offers these units as soon as possible instead. */
+    /** Removes all units of a pool and adds the given units as due immediately. */
     void reset(int instance, RoaringBitmap dueNow) {
         synchronized (lock) {
             var each = buckets.values().iterator();
@@ -133,8 +134,8 @@ final class ExpiryIndex {
     }
 
     /**
-     * The next leases that have ended by this time, earliest bucket first: each call goes on where the last one
-     * stopped. What was offered is offered again if it is still there {@link #REOFFER_MILLIS} later.
+     * Returns Expire commands for the next due units, earliest bucket first. Each call continues where the previous one
+     * stopped. A unit that is still indexed {@link #REOFFER_MILLIS} later is reported again.
      */
     List<Command> due(long nowMillis, int limit) {
         List<Command> commands = new ArrayList<>();
@@ -151,10 +152,10 @@ final class ExpiryIndex {
     }
 
     /**
-     * Leases of a pool that are over and not ended yet, the earliest second first and in it by unit: the same on every
-     * member, whatever was offered to {@link #due} there.
+     * Returns a pool's expired leases, ordered by second and then by unit. The result is the same on every replica,
+     * because it does not depend on what {@link #due} has reported.
      *
-     * @param leases the units that somebody has: ends of anything else are passed over
+     * @param leases the allocated units; the deadlines of other units are skipped
      */
     long[] over(int instance, RoaringBitmap leases, long nowMillis, int limit) {
         long[] over = new long[limit];
@@ -181,7 +182,7 @@ final class ExpiryIndex {
         return millis / BUCKET_MILLIS;
     }
 
-    /** Leases whose deadlines lie within ten seconds, and how far they have been offered. */
+    /** The units whose deadlines fall in one second, with a cursor over those already reported as due. */
     private static final class Bucket {
         final NavigableMap<Integer, RoaringBitmap> units = new TreeMap<>();
 
@@ -192,7 +193,7 @@ final class ExpiryIndex {
 
         int offer(long nowMillis, int limit, List<Command> to) {
             long waited = nowMillis - offeredAtMillis;
-            if (exhausted && waited >= 0 && waited < REOFFER_MILLIS) { // below zero: the clock was set back
+            if (exhausted && waited >= 0 && waited < REOFFER_MILLIS) { // negative: the clock was set back
                 return 0;
             }
             if (exhausted) {

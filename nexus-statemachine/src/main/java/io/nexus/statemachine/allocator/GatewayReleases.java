@@ -22,13 +22,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases everything that was given through a gateway, as one decision however many they are. A batch changes a bounded
- * number of rows for it, so that no step of the feed is large and nobody waits long behind it; what is left is over all
- * the same from then on: {@link #settle} ends what a later command touches before that command sees it. Lives for one
- * batch.
+ * Applies ReleaseGateway and FinishRelease, which release the allocations of one BNG (one gateway id) in a pool.
+ *
+ * <p>A release of all allocations is atomic, however many there are. A batch updates only a bounded number of rows, so
+ * that change sets stay small and other requests do not wait long. For the remaining rows the pool stores a cutoff,
+ * which marks them as ended. {@link #settle} updates any such row before a later command reads it. An instance lives
+ * for one batch.
  */
 final class GatewayReleases {
-    /** Rows changed in one batch, about half a megabyte of a step; looked at are twice as many at most. */
+    /** The most rows that a batch changes, about half a megabyte of change set. It examines at most twice as many. */
     static final int ROWS_PER_BATCH = 4_096;
 
     private static final byte[] NOTHING = new byte[0];
@@ -36,13 +38,15 @@ final class GatewayReleases {
     private final BatchTransaction draft;
     private final CommandDeduplicator replays;
     private int ended;
-    private int spared; // looked at, and left alone
+    private int spared; // examined and not ended
     private final int rowsMax;
     private final Set<Integer> cutOff;
 
     /**
-     * @param rowsMax changed in one batch
-     * @param cutOff instances with releases that are not carried out; kept up to date here
+     * Creates the handler for one batch.
+     *
+     * @param rowsMax the most rows that the batch may change
+     * @param cutOff the pool instances with pending cutoffs; this class keeps the set up to date
      */
     GatewayReleases(BatchTransaction draft, CommandDeduplicator replays, int rowsMax, Set<Integer> cutOff) {
         this.cutOff = cutOff;
@@ -51,7 +55,7 @@ final class GatewayReleases {
         this.rowsMax = rowsMax;
     }
 
-    /* --------------- deciding --------------- */
+    /* --------------- starting a release --------------- */
 
     Outcome release(long commandId, ReleaseGateway command, @Nullable PoolState pool) {
         if (pool == null) {
@@ -68,7 +72,7 @@ final class GatewayReleases {
         }
         String gateway = command.gateway();
         if (gateway.isEmpty() || gateway.getBytes(StandardCharsets.UTF_8).length > Attachment.GATEWAY_BYTES_MAX) {
-            return Refusals.invalid("gateway_id", "must have 1 to " + Attachment.GATEWAY_BYTES_MAX + " bytes");
+            return Refusals.invalid("gateway_id", "must be 1 to " + Attachment.GATEWAY_BYTES_MAX + " bytes long");
         }
         if (command.isPart()) {
             return endPart(pool, command);
@@ -83,7 +87,9 @@ final class GatewayReleases {
         boolean isMuch = sessions.count(gateway) > rowsMax - ended;
         if (isMuch && sessions.cutoffs() == GatewaySessions.CUTOFFS_MAX) {
             return Rejected.because(
-                    Reason.OVERLOADED, "%d gateways are being released in this pool: try again", sessions.cutoffs());
+                    Reason.OVERLOADED,
+                    "The pool is already releasing the allocations of %d BNGs. Try again shortly.",
+                    sessions.cutoffs());
         }
         if (isMuch) {
             cutOff(pool, gateway, count);
@@ -95,8 +101,8 @@ final class GatewayReleases {
     }
 
     /**
-     * Looks at the next units of the gateway, as many as the batch has room for, but at one at least. It is not remembered:
-     * a repetition, too, ends only what was not used since that time.
+     * Examines the BNG's next units: as many as the batch has room for, and at least one. The command id is not
+     * recorded, because a duplicate also ends only leases that have been idle since the given time.
      */
     private Outcome endPart(PoolState pool, ReleaseGateway command) {
         int room = Math.max(1, rowsMax - ended - spared);
@@ -109,7 +115,10 @@ final class GatewayReleases {
         return new Outcome.ReleasedPart(count, units.size() < room ? 0 : units.get(room - 1) + 1);
     }
 
-    /** As older logs have it: reads all rows of the gateway until the batch has no room, but ends one at least. */
+    /**
+     * Applies the undivided form that older logs contain. It scans the BNG's rows until the batch is full, and has room
+     * to end at least one lease.
+     */
     private long endIdle(PoolState pool, ReleaseGateway command) {
         GatewaySessions sessions = pool.sessions();
         int room = Math.max(1, rowsMax - ended);
@@ -134,7 +143,9 @@ final class GatewayReleases {
         return ends;
     }
 
-    /** What this batch gave itself is ended at once: a cut-off tells what was given before by the step. */
+    /**
+     * Adds a cutoff. A cutoff covers only rows of earlier change sets, so this batch's own allocations end directly.
+     */
     private void cutOff(PoolState pool, String gateway, long count) {
         List<Long> given = draft.givenThrough(pool, gateway);
         given.forEach(unit -> end(pool, unit));
@@ -156,7 +167,7 @@ final class GatewayReleases {
         }
     }
 
-    /** Fingerprint of the command, part of the durable format. */
+    /** Returns the command's fingerprint, which is part of the stored format. */
     private static int body(ReleaseGateway command) {
         ByteWriter bytes =
                 new ByteWriter(80).u32(command.instance() & 0xffff_ffffL).string(command.gateway());
@@ -166,7 +177,7 @@ final class GatewayReleases {
         return (int) Digest.of(bytes.toByteArray(), NOTHING).lo();
     }
 
-    /* --------------- carrying out --------------- */
+    /* --------------- applying cutoffs to rows --------------- */
 
     void forgetCarriedOut(Map<Integer, PoolState> pools) {
         cutOff.removeIf(instance -> {
@@ -179,7 +190,7 @@ final class GatewayReleases {
         return pool != null && goOn(pool) ? Accepted.CHANGED : Accepted.UNCHANGED;
     }
 
-    /** Changes rows of the oldest cut-offs, as many as the batch has room for. False if there was nothing to do. */
+    /** Updates rows of the oldest cutoffs, as many as the batch has room for. Returns false if it updated none. */
     boolean goOn(PoolState pool) {
         GatewaySessions sessions = pool.sessions();
         boolean changed = false;
@@ -187,7 +198,11 @@ final class GatewayReleases {
         while (sessions.isCutOff() && ended < rowsMax && looked < 2 * rowsMax) {
             Cutoff cutoff = sessions.first();
             List<Long> units = sessions.from(cutoff.gateway(), cutoff.nextUnit(), rowsMax - ended);
-            Invariant.check(!units.isEmpty(), "%d of a gateway are left in pool %d", cutoff.left(), pool.instance());
+            Invariant.check(
+                    !units.isEmpty(),
+                    "a cutoff has %d units pending in pool %d, but its BNG has none",
+                    cutoff.left(),
+                    pool.instance());
             looked += units.size();
             units.forEach(unit -> settle(draft.at(pool, unit)));
             sessions.advance(cutoff.seq(), cutoff.gateway(), units.get(units.size() - 1) + 1);
@@ -199,7 +214,7 @@ final class GatewayReleases {
         return changed;
     }
 
-    /** True if the unit was over already, and its row says so now. */
+    /** Updates the unit's row if a cutoff has ended its allocation, and returns true in that case. */
     boolean settle(UnitChange held) {
         Cutoff cutoff = held.isAllocated() ? held.pool().sessions().of(held.row()) : null;
         if (cutoff == null) {
@@ -213,7 +228,7 @@ final class GatewayReleases {
         return true;
     }
 
-    /** Ends what is over of all that a command is about, so that it sees the pool as it is. */
+    /** Applies pending cutoffs to every unit in a command's scope, so that the command sees the current state. */
     void settle(CommandScope subject, @Nullable PoolState pool) {
         if (pool == null || !pool.sessions().isCutOff()) {
             return;

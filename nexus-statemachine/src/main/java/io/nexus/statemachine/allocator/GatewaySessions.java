@@ -14,12 +14,12 @@ import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Which units of a pool were given through which gateway, as far as their rows say so, and the releases of gateways that
- * are not carried out to the end. The former follows from the rows: about two bytes for each unit with a gateway, and
- * some hundred for each gateway. Single-threaded.
+ * Indexes a pool's allocated units by gateway id, and holds the pool's pending cutoffs: BNG releases whose rows are not
+ * all updated yet. The index is derived from the rows and takes about two bytes per unit and a few hundred per BNG.
+ * Single-threaded.
  */
 final class GatewaySessions {
-    /** So many releases are carried out at one time in one pool; another has to wait. */
+    /** The most pending cutoffs in one pool. A release that needs another is rejected as OVERLOADED. */
     static final int CUTOFFS_MAX = 256;
 
     private static final long UNSIGNED = 0xffff_ffffL;
@@ -28,7 +28,7 @@ final class GatewaySessions {
     private final List<Cutoff> cutoffs = new ArrayList<>();
     private byte @Nullable [] stored;
 
-    /** The row of a unit is another from now on. */
+    /** Updates the index for a changed row. */
     void changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
         String was = gateway(before);
         String is = gateway(after);
@@ -58,13 +58,13 @@ final class GatewaySessions {
         }
     }
 
-    /** Units whose row names the gateway, those that a cut-off ended too. */
+    /** Counts the units whose row has this gateway id, including those that a cutoff has ended. */
     long count(String gateway) {
         RoaringBitmap ofGateway = units.get(gateway);
         return ofGateway == null ? 0 : ofGateway.getLongCardinality();
     }
 
-    /** The first of those units, from one on. */
+    /** Returns up to {@code max} units with this gateway id, in ascending order from {@code unit}. */
     List<Long> from(String gateway, long unit, int max) {
         List<Long> found = new ArrayList<>();
         RoaringBitmap ofGateway = units.get(gateway);
@@ -79,7 +79,7 @@ final class GatewaySessions {
         return found;
     }
 
-    /* --------------- cut-offs --------------- */
+    /* --------------- cutoffs --------------- */
 
     boolean isCutOff() {
         return !cutoffs.isEmpty();
@@ -89,18 +89,18 @@ final class GatewaySessions {
         return cutoffs.size();
     }
 
-    /** The one that is carried out next. */
+    /** Returns the oldest cutoff, whose rows are updated next. */
     Cutoff first() {
         return cutoffs.get(0);
     }
 
-    /** The cut-off that ended the allocation; null: it has not ended. */
+    /** Returns the cutoff that ended the allocation, or null if none did. */
     @Nullable
     Cutoff of(AllocationRow row) {
         return cutoffs.isEmpty() || row.attachment().gateway().isEmpty() ? null : row().of(row);
     }
 
-    /** Units of the gateway that are over, whatever their row says. */
+    /** Counts the BNG's units that a cutoff has ended and whose rows are not updated yet. */
     long left(String gateway) {
         return cutoffs.stream()
                 .filter(cutoff -> cutoff.gateway().equals(gateway))
@@ -116,10 +116,10 @@ final class GatewaySessions {
         cutoffs.add(cutoff);
     }
 
-    /** One row of those that the cut-off ended says so from now on. */
+    /** Records that one row of the cutoff has been updated, and removes the cutoff after its last row. */
     void carriedOut(Cutoff cutoff) {
         int at = cutoffs.indexOf(cutoff);
-        Invariant.check(at >= 0, "no such cut-off of step %d", cutoff.seq());
+        Invariant.check(at >= 0, "the cutoff of seq %d is not pending", cutoff.seq());
         if (cutoff.left() == 1) {
             cutoffs.remove(at);
         } else {
@@ -127,7 +127,7 @@ final class GatewaySessions {
         }
     }
 
-    /** No unit before this one is left of the first cut-off, if that is still the one of this step. */
+    /** Moves the oldest cutoff's cursor to {@code unit}, unless the cutoff with this seq and gateway id is complete. */
     void advance(long seq, String gateway, long unit) {
         if (!cutoffs.isEmpty() && first().seq() == seq && first().gateway().equals(gateway)) {
             cutoffs.set(0, first().from(unit));
@@ -137,7 +137,7 @@ final class GatewaySessions {
     /* --------------- rows --------------- */
 
     void found(CutoffsRow row) {
-        Invariant.check(cutoffs.isEmpty(), "cut-offs of a pool twice");
+        Invariant.check(cutoffs.isEmpty(), "a pool has two cutoff rows");
         cutoffs.addAll(row.cutoffs());
         stored = row.encode();
     }
@@ -146,7 +146,7 @@ final class GatewaySessions {
         return new CutoffsRow(cutoffs);
     }
 
-    /** Null where there is no row. */
+    /** Returns the encoded cutoff row, or null if no cutoff is pending. */
     byte @Nullable [] encoded() {
         return cutoffs.isEmpty() ? null : row().encode();
     }

@@ -25,12 +25,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a batch adds to the history, one row for each allocation that ends or moves and for each reservation that ends, and
- * what it forgets. What begins and ends at the same time is not worth a row, so no two allocations of a unit end at one time,
- * and no two reservations. Lives for one batch.
+ * Collects the history rows that a batch adds or deletes. A row is added for each allocation that ends or moves and for
+ * each reservation that ends. An entry of zero duration gets no row, so no two allocations of a unit, and no two
+ * reservations, have the same end time. An instance lives for one batch.
  */
 final class HistoryNotes {
-    /** More end at once only with a pool, or with a part of it that is given up. */
+    /** The most reservation entries of one batch. More end at once only when a pool is deleted or shrunk. */
     static final int RESERVATIONS_MAX = 8_192;
 
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -42,11 +42,12 @@ final class HistoryNotes {
     private final long nowMillis;
     private final List<RowUpdate> updates = new ArrayList<>();
     private final Set<ByteBuffer> forgotten = new HashSet<>(); // keys; never iterated
-    private final NavigableMap<byte[], byte[]> added = new TreeMap<>(Arrays::compareUnsigned); // of the first updates
+    private final NavigableMap<byte[], byte[]> added =
+            new TreeMap<>(Arrays::compareUnsigned); // rows added by the updates indexed so far
     private int lookedThrough;
     private int reservations;
 
-    /** That somebody had a unit, or that it was reserved, by the kind of the key. */
+    /** A history row. The kind of its key says whether it describes an allocation or a reservation. */
     @SuppressWarnings("ArrayRecordComponent")
     record Past(long beganMillis, byte[] key, byte[] value) {
         static Past of(byte[] key, byte[] value) {
@@ -67,7 +68,11 @@ final class HistoryNotes {
         this.nowMillis = nowMillis;
     }
 
-    /** @param endedAtMillis now, or earlier if it was decided then */
+    /**
+     * Adds the history entry of an allocation, if the pool keeps history.
+     *
+     * @param endedAtMillis now, or the earlier time of the BNG release that ended it
+     */
     void note(UnitChange held, EndReason reason, long endedAtMillis) {
         AllocationRow row = held.row();
         if (held.pool().terms().historySeconds() > 0 && row.attachedAtMillis() < endedAtMillis) {
@@ -77,7 +82,10 @@ final class HistoryNotes {
         }
     }
 
-    /** That a unit was reserved until now; of {@value #RESERVATIONS_MAX} in a batch, which is what one step can carry. */
+    /**
+     * Adds the history entry of a reservation that ends now. A change set has room for {@value #RESERVATIONS_MAX} of
+     * them; the batch drops any more.
+     */
     void note(PoolState pool, long unit, ReservationRow ended) {
         if (pool.terms().historySeconds() > 0
                 && ended.sinceMillis() < nowMillis
@@ -86,7 +94,7 @@ final class HistoryNotes {
         }
     }
 
-    /** When the last tenure of the unit that is remembered ended, this batch's included; 0: none is. */
+    /** Returns the end time of the unit's last allocation entry, including this batch's, or 0 if it has none. */
     long lastEnd(PoolState pool, long unit) {
         byte[] prefix = RowKeys.historyOf(pool.instance(), unit);
         long[] last = {0};
@@ -99,15 +107,15 @@ final class HistoryNotes {
         return last[0];
     }
 
-    /* --------------- decided elsewhere --------------- */
+    /* --------------- recovery and restore --------------- */
 
-    /** Of what is known of the unit, the first tenure that ended after this time, this batch's included; null: none did. */
+    /** Returns the unit's first allocation entry that ended after this time, including this batch's, or null. */
     @Nullable
     Past firstAfter(PoolState pool, long unit, long millis) {
         return firstFrom(RowKeys.history(pool.instance(), unit, millis + 1));
     }
 
-    /** Of what is known of the unit, the last tenure, if that ended after this time; null: it did not. */
+    /** Returns the unit's last allocation entry if it ended after this time, otherwise null. */
     @Nullable
     Past lastAfter(PoolState pool, long unit, long millis) {
         Past last = null;
@@ -119,8 +127,8 @@ final class HistoryNotes {
     }
 
     /**
-     * True if it is known that the owner of this allocation, which was decided elsewhere, gave up the unit after it got it.
-     * Not where its lease ended here: there it may have been renewed.
+     * Returns true if the history shows that the holder of an imported allocation released the unit later. A local
+     * expiry does not count, because the lease may have been renewed at the source.
      */
     boolean isGivenBackSince(PoolState pool, long unit, AllocationRow theirs) {
         Past next = firstAfter(pool, unit, theirs.attachedAtMillis());
@@ -134,12 +142,12 @@ final class HistoryNotes {
         return GIVEN_BACK.contains(past.reason()) && past.owner().equals(owner);
     }
 
-    /** True if it is known that the unit was reserved, and no more after this time. */
+    /** Returns true if the history shows a reservation of the unit that ended after this time. */
     boolean isUnreservedSince(PoolState pool, long unit, long millis) {
         return firstFrom(RowKeys.pastReservation(pool.instance(), unit, millis + 1)) != null;
     }
 
-    /** Of the same kind and unit. */
+    /** Returns the first entry at or after the key that has the same kind and unit, or null. */
     private @Nullable Past firstFrom(byte[] key) {
         for (; lookedThrough < updates.size(); lookedThrough++) {
             RowUpdate update = updates.get(lookedThrough);
@@ -161,9 +169,10 @@ final class HistoryNotes {
     }
 
     /**
-     * False if something else is known of the unit at that time. Nothing changes where it is known already.
+     * Adds an imported entry unless the same entry exists.
      *
-     * @param changes false: only tell
+     * @param changes false only checks the entry
+     * @return false if the entry overlaps a different entry of the unit
      */
     boolean enter(Past past, boolean changes) {
         Past next = firstFrom(RowKeys.endingAt(past.key, past.beganMillis + 1));
@@ -176,7 +185,7 @@ final class HistoryNotes {
         return true;
     }
 
-    /* --------------- forgetting --------------- */
+    /* --------------- retention --------------- */
 
     Outcome forget(ForgetHistory command, @Nullable PoolState pool) {
         boolean changed = false;
@@ -191,7 +200,7 @@ final class HistoryNotes {
         return changed ? Accepted.CHANGED : Accepted.UNCHANGED;
     }
 
-    /** True if the pool does not keep it any more. */
+    /** Returns true if an entry with this end time is older than the pool's retention period. */
     boolean isPast(PoolState pool, long endedAtMillis) {
         return endedAtMillis >= 0
                 && endedAtMillis < nowMillis

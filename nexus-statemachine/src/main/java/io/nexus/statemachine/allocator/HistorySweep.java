@@ -12,18 +12,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds history that is older than its pool keeps: goes through the rows a little at a time, for ever. What it finds is
- * only proposed; apply looks again. Any thread may call it; one slice blocks for a short read.
+ * Finds history rows that are older than their pool's retention period. It scans the rows in slices and starts again at
+ * the end. It only proposes ForgetHistory commands, and apply checks each row again. Any thread may call it; a slice
+ * blocks for one short read.
  */
 final class HistorySweep {
     static final int ROWS_PER_SLICE = 1_024;
     static final long PAUSE_MILLIS = 5_000;
-    /** After a slice that was mostly too old. With the pace at which segments are looked at: two thousand rows a second. */
+    /**
+     * The pause after a slice of mostly expired rows. At the rate at which segments are polled, this deletes about two
+     * thousand rows a second.
+     */
     private static final long SHORT_PAUSE_MILLIS = 250;
 
     private static final long MILLIS_PER_SECOND = 1_000;
     private static final byte[] START = RowKeys.allOf(RowKeys.HISTORY);
-    private static final byte[] RESERVATIONS = RowKeys.allOf(RowKeys.PAST_RESERVATION); // after all of the others
+    private static final byte[] RESERVATIONS = RowKeys.allOf(RowKeys.PAST_RESERVATION); // sorts after HISTORY
 
     private final Map<Integer, Long> keptSeconds = new ConcurrentHashMap<>(); // by instance
     private byte[] next = START;
@@ -34,7 +38,7 @@ final class HistorySweep {
         keptSeconds.clear();
     }
 
-    /** @param seconds how long the pool's history is kept */
+    /** Sets the retention period of a pool's history. */
     void keep(int instance, long seconds) {
         keptSeconds.put(instance, seconds);
     }
@@ -57,7 +61,7 @@ final class HistorySweep {
         return slice.commands();
     }
 
-    /** Rows that were read together. */
+    /** The rows of one scan. */
     private final class Slice {
         private final long nowMillis;
         private final Map<Integer, List<byte[]>> past = new TreeMap<>();

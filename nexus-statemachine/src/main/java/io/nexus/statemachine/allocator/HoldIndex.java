@@ -7,8 +7,8 @@ import io.nexus.statemachine.rows.FormerRow;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Units of a pool that nobody has but that are not free for everybody, and which of them comes first when one of them must
- * be given away. Single-threaded.
+ * Indexes the units of a pool that are on hold or quarantined, in the order in which the pool reuses them when it has
+ * no free unit. Single-threaded.
  */
 final class HoldIndex {
     private final RoaringBitmap units = new RoaringBitmap();
@@ -24,22 +24,22 @@ final class HoldIndex {
         return units.contains((int) unit);
     }
 
-    /** Not to be modified. */
+    /** Returns the live bitmap, which the caller must not modify. */
     RoaringBitmap units() {
         return units;
     }
 
-    /** Of those that anybody may have if need be, the one that has rested first. */
+    /** Of the units that any subscriber may get if the pool needs them, returns the one whose quarantine ends first. */
     long firstYielding() {
         return yielding.first();
     }
 
-    /** Of those that are kept for their last owner, the one that comes free first. */
+    /** Of the units that are kept for their last holder, returns the one that becomes free first. */
     long firstKept() {
         return kept.first();
     }
 
-    /** What the plan withholds is never the first. */
+    /** Excludes the units that the plan withholds from {@link #firstYielding} and {@link #firstKept}. */
     void withhold(AddressPlan plan) {
         RoaringBitmap withheld = new RoaringBitmap();
         for (UnitRange range : plan.withheld()) {
@@ -50,7 +50,7 @@ final class HoldIndex {
     }
 
     void add(long unit, FormerRow left) {
-        Invariant.check(units.checkedAdd((int) unit), "unit %d is left twice", unit);
+        Invariant.check(units.checkedAdd((int) unit), "unit %d is already in the hold index", unit);
         count++;
         switch (left.kind()) {
             case KEPT -> kept.add(unit, left.freeAtMillis());
@@ -60,7 +60,7 @@ final class HoldIndex {
     }
 
     void remove(long unit, FormerRow left) {
-        Invariant.check(units.checkedRemove((int) unit), "nothing is left of unit %d", unit);
+        Invariant.check(units.checkedRemove((int) unit), "unit %d is not in the hold index", unit);
         count--;
         switch (left.kind()) {
             case KEPT -> kept.remove(unit, left.freeAtMillis());

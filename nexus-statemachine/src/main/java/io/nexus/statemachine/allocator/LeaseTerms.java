@@ -8,35 +8,36 @@ import io.nexus.statemachine.rows.AllocationRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long an allocation is asked for.
+ * The allocation type and lease time that a request asks for, resolved against the pool's default.
  *
- * @param ttlMillis 0 if and only if permanent
- * @param isByDefault permanent because neither the request nor the pool says how long
+ * @param ttlMillis the lease time; 0 if and only if the type is PERMANENT
+ * @param isByDefault the type is PERMANENT only because neither the request nor the pool gives a lease time
  */
 record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /**
-     * What is wrong with the request's terms, or null. No type means a lease if a time applies, its own or the pool's.
+     * Returns the error in a request's lease time, or null if it is valid. A request without a type gets a lease if the
+     * request or the pool gives a lease time.
      *
-     * @param ttlSeconds 0: the pool's default
-     * @param poolTtlSeconds 0: the pool has none
+     * @param ttlSeconds the requested lease time; 0 for the pool's default
+     * @param poolTtlSeconds the pool's default; 0 if it has none
      */
     static @Nullable String problem(@Nullable AllocType type, long ttlSeconds, long poolTtlSeconds) {
         if (ttlSeconds < 0) {
-            return "must not be negative: " + ttlSeconds;
+            return "must not be negative, but is " + ttlSeconds;
         }
         if (type == AllocType.PERMANENT && ttlSeconds > 0) {
-            return "a permanent allocation has no lease time, " + ttlSeconds + " was given";
+            return "must be omitted for a permanent allocation, but is " + ttlSeconds;
         }
         boolean isLease = type != null && type != AllocType.PERMANENT;
         if (isLease && ttlSeconds == 0 && poolTtlSeconds == 0) {
-            return "is missing: a lease needs a time, and the pool has no default";
+            return "is required for a lease, because the pool has no default lease time";
         }
         return null;
     }
 
-    /** Of a request that has no {@link #problem}. */
+    /** Resolves a request that has passed {@link #problem}. */
     static LeaseTerms of(@Nullable AllocType type, long ttlSeconds, long poolTtlSeconds) {
         long seconds = ttlSeconds > 0 ? ttlSeconds : poolTtlSeconds;
         if (type == AllocType.PERMANENT || (type == null && seconds == 0)) {
@@ -46,14 +47,15 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
         return new LeaseTerms(type == null ? AllocType.SESSION : type, millis, false);
     }
 
-    /** Of an offer. */
+    /** Resolves the lifetime of an offer. */
     static LeaseTerms ofOffer(long ttlSeconds, PoolTerms pool) {
         return of(AllocType.SESSION, ttlSeconds, pool.offerSeconds());
     }
 
     /**
-     * Of a renewal. Where nobody says how long, as in a pool that had a time and has none any more, a lease goes on for as
-     * long as it was given when it got its deadline, and an offer becomes what a confirmation makes of it.
+     * Resolves a renewal. If neither the request nor the pool gives a lease time, for example because the pool's
+     * default was removed, a lease is extended by its previous lease time, and an offer is treated as by a
+     * confirmation.
      */
     static LeaseTerms ofRenewal(AllocationRow row, long ttlSeconds, long poolTtlSeconds) {
         if (row.type() == AllocType.PERMANENT || ttlSeconds > 0 || poolTtlSeconds > 0) {
@@ -62,7 +64,7 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
         return row.stage().isOffer() ? of(null, 0, 0) : new LeaseTerms(row.type(), row.leaseMillis(), false);
     }
 
-    /** When a lease that is given or extended now ends, at the latest possible time if that is beyond it; 0: never. */
+    /** Returns the deadline of a lease that starts or is extended now, capped at Long.MAX_VALUE; 0 means never. */
     long deadlineMillis(long clockMillis) {
         return type == AllocType.PERMANENT ? 0 : later(clockMillis, ttlMillis);
     }
@@ -72,20 +74,27 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
     }
 
     /**
-     * The row with these terms as well: what was promised before is never taken back, so a deadline only moves out, a
-     * permanent allocation stays permanent, a sticky one sticky. A lease that runs is not made permanent by default: who
-     * asks again without a word about time wants what it has. Who asks for less than is left has renewed it too: that
-     * tells that it is in use. Who asks without a time through a gateway renews it for as long as it was given: gateways
-     * take half of what is left after a renewal as the time to renew again. Provisioning, which repeats itself for whoever
-     * it finds, names no gateway, and changes nothing. Null if nothing changes.
+     * Applies this request to an existing allocation.
      *
-     * @param stage of the row from now on
-     * @param attachment as the caller told it
+     * <ul>
+     *   <li>Nothing granted earlier is withdrawn: a deadline only moves later, and a permanent or sticky allocation
+     *       stays so.
+     *   <li>A request without a lease time does not make a running lease permanent.
+     *   <li>A request for less than the remaining time still counts as a renewal, because it shows that the address is
+     *       in use.
+     *   <li>A request without a lease time that names a BNG extends the lease by its previous lease time, because a BNG
+     *       renews again after half of the remaining time.
+     *   <li>A request with neither, such as repeated provisioning, does not extend the lease.
+     * </ul>
+     *
+     * @param stage the row's new stage
+     * @param attachment the attachment in the request
+     * @return the new row, or null if nothing changes
      */
     @Nullable
     AllocationRow extend(AllocationRow row, Stage stage, Attachment attachment, BatchTransaction draft) {
         Attachment where = row.attachment().after(attachment);
-        // A row may be from later than now: from a backup of another clock, written before such times were held back.
+        // A row may be ahead of the clock if it was restored from a backup by a version that did not clamp timestamps.
         long clockMillis = Math.max(draft.clockMillis(), row.allocatedAtMillis());
         boolean isKept = isByDefault && !row.stage().isOffer() && !row.endedBy(clockMillis);
         AllocType strongest = !isKept && type.code() > row.type().code() ? type : row.type();

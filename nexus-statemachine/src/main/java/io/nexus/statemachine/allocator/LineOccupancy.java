@@ -10,7 +10,10 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
 
-/** Who uses a lease of the subscriber, from the view of a new login. The engine decides by it; a node uses it as a hint. */
+/**
+ * Classifies a subscriber's lease relative to a new login: unused, used by the login's own access line, or used by
+ * another line. The engine decides by this value; a node uses it only as a hint.
+ */
 public enum LineOccupancy {
     /** No session uses the lease, so any line may take it. */
     VACANT,

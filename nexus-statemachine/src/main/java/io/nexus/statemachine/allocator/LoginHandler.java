@@ -51,10 +51,14 @@ final class LoginHandler {
         this.writer = writer;
     }
 
-    /** @param engine applies the wrapped step */
+    /**
+     * Applies a login.
+     *
+     * @param engine applies the wrapped allocation command
+     */
     Outcome login(Login command, Function<Command, Outcome> engine) {
         List<CommandScope> subjects = CommandScope.allOf(command.step());
-        Identity owner = Invariant.present(subjects.get(0).owner(), "a login without an identity");
+        Identity owner = Invariant.present(subjects.get(0).owner(), "a login has no identity");
         List<UnitChange> rows = rowsOf(subjects, owner.subscriber());
         Rejected mismatch = check(command, owner, subjects.get(0).prefix(), rows);
         if (mismatch != null) {
@@ -131,19 +135,21 @@ final class LoginHandler {
         if (otherLines > 0 && !lineHasOtherIdentity && command.attempt().rejectsSecondLine()) {
             return Rejected.because(
                     Reason.SUBSCRIBER_LIMIT,
-                    "%s is online on another line, and the policy allows one line for each user name",
+                    "Subscriber %s is online on another line, and the policy allows one line for each user name.",
                     owner.subscriber());
         }
         if (isOwnUnusable || (lineHasOtherIdentity && !holdsLease)) {
             return Rejected.because(
-                    Reason.VERSION_MISMATCH, "this line of %s needs another identity", owner.subscriber());
+                    Reason.VERSION_MISMATCH,
+                    "This line of subscriber %s needs another identity. Try again.",
+                    owner.subscriber());
         }
         return holdsLease || otherLines < LINES_MAX
                 ? null
                 : Rejected.because(
                         Reason.SUBSCRIBER_LIMIT,
-                        "%s is online on %d lines in one pool, which is the limit; identify subscribers by their line"
-                                + " with ?subscriber_id=",
+                        "Subscriber %s is online on %d lines in one pool, which is the limit. Identify subscribers"
+                                + " by their line with ?subscriber_id=.",
                         owner.subscriber(),
                         otherLines);
     }
@@ -164,7 +170,11 @@ final class LoginHandler {
                 : ((SeatCommand.KeepSeat) step).attachment();
     }
 
-    /** @param before the identity's row before the step */
+    /**
+     * Records the login in its lease.
+     *
+     * @param before the identity's row before the allocation command
+     */
     private void record(UnitChange lease, @Nullable UnitRow before, LoginAttempt attempt) {
         long now = draft.clockMillis();
         SessionList sessions = new SessionList(lease.row(), now);

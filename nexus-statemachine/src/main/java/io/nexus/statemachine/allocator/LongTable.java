@@ -1,8 +1,9 @@
 package io.nexus.statemachine.allocator;
 
 /**
- * Map from any long to a positive long, in two flat arrays: 16 bytes a slot, at most two thirds of them used. Open
- * addressing with linear probing; removal closes the gap, so nothing is left behind. Single-threaded.
+ * A hash map from any long to a positive long, stored in two flat arrays. A slot takes 16 bytes, and at most two thirds
+ * of the slots are used. The table uses linear probing, needs no tombstones, and halves itself when it is less than a
+ * sixth full, so memory is returned after a burst of commands. Single-threaded.
  */
 final class LongTable {
     private static final int CAPACITY_MIN = 64;
@@ -21,15 +22,15 @@ final class LongTable {
         size = 0;
     }
 
-    /** 0 if there is none. */
+    /** Returns the key's value, or 0 if the key is absent. */
     long get(long key) {
         return values[slotOf(key)];
     }
 
-    /** @param value positive; replaces the one that is there */
+    /** Adds or replaces the key's value, which must be positive. */
     void put(long key, long value) {
         if (value <= 0) {
-            throw new IllegalArgumentException("not positive: " + value);
+            throw new IllegalArgumentException("The value must be positive, but is " + value);
         }
         int slot = slotOf(key);
         if (values[slot] == 0) {
@@ -85,7 +86,7 @@ final class LongTable {
         }
     }
 
-    /** Where the key is, or the empty slot where it would go. */
+    /** Returns the key's slot, or the empty slot where the key would be inserted. */
     private int slotOf(long key) {
         int mask = keys.length - 1;
         int slot = home(key);

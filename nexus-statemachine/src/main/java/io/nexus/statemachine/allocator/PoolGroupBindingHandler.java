@@ -24,14 +24,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seat for each owner in a pool group, though its pools lie in several segments. An owner's seat is what it holds in
- * a pool of the group's home, or else what it claimed there. The home's log orders takes and claims, so of two that are
- * made at once the later finds the earlier. What is given in another segment is an offer until it is claimed, and ends
- * by itself if it never is; a claim is only replaced by who has seen its holding ended in that pool's own log, which is for
- * good because a generation never comes back; and only the claimed generation is ever confirmed. Lives for one batch.
+ * Applies {@link SeatCommand}s, which ensure that a subscriber has at most one binding in a pool group whose pools lie
+ * in several segments. The binding is the subscriber's allocation in a pool of the group's home segment or, failing
+ * that, a claim that the home segment stores for an allocation in another segment.
+ *
+ * <p>Four rules make this safe:
+ *
+ * <ul>
+ *   <li>The home segment's log orders TakeSeat and ClaimSeat, so the later of two concurrent commands sees the earlier.
+ *   <li>An allocation in another segment is only an offer until it is claimed, and expires if it never is.
+ *   <li>A caller replaces a claim only after the pool's own log has shown that the claimed allocation ended. That is
+ *       final, because a generation is never reused.
+ *   <li>Only the claimed generation is ever confirmed.
+ * </ul>
+ *
+ * <p>An instance lives for one batch.
  */
 final class PoolGroupBindingHandler {
-    /** How long an offer stands in another segment until its claim is decided and confirmed. */
+    /** The lifetime of an offer to a returning subscriber. The offer must be claimed and confirmed within this time. */
     private static final long RETURN_OFFER_SECONDS = 30;
 
     private final Map<Integer, PoolState> pools;
@@ -74,11 +84,14 @@ final class PoolGroupBindingHandler {
         return forget((ForgetClaim) command);
     }
 
-    /** Who knows an older list of pools would overlook what an owner has in a newer pool. */
+    /**
+     * Rejects a command with an old revision of the group, because it could miss an allocation in a newly added pool.
+     */
     private @Nullable Rejected outdated(GroupView group) {
         int known = book.revision(group.group());
         if (known > group.revision()) {
-            return Rejected.because(Reason.POOL_CHANGED, "the group was changed meanwhile");
+            return Rejected.because(
+                    Reason.POOL_CHANGED, "The pool group changed while the request was in flight. Try again.");
         }
         if (known < group.revision()) {
             book.revision(group.group(), group.revision());
@@ -86,7 +99,7 @@ final class PoolGroupBindingHandler {
         return null;
     }
 
-    /* --------------- in the home --------------- */
+    /* --------------- in the home segment --------------- */
 
     private Outcome take(long commandId, TakeSeat take) {
         List<PoolState> locals = locals(take.group());
@@ -107,7 +120,7 @@ final class PoolGroupBindingHandler {
         if (take.target() == 0 && pool == null) {
             return Rejected.because(
                     Reason.NO_SUCH_ALLOCATION,
-                    "%s has nothing in the group's home",
+                    "Subscriber %s has no allocation in the pool group's home segment.",
                     take.owner().subscriber());
         }
         return pool == null ? Refusals.unknownPool(take.target()) : give(commandId, take, pool);
@@ -133,7 +146,7 @@ final class PoolGroupBindingHandler {
         return null;
     }
 
-    /** A pool with something that the owner may come back to. */
+    /** Returns the first pool with a unit that the subscriber may return to, or null. */
     private @Nullable PoolState returning(List<PoolState> locals, Identity owner) {
         for (PoolState pool : locals) {
             UnitChange last = draft.ofOwner(pool, owner);
@@ -148,7 +161,7 @@ final class PoolGroupBindingHandler {
         return !pool.terms().draining() && !pool.plan().isWithheld(last.unit());
     }
 
-    /** The pool in which the same command was answered before; what it gave may be over. */
+    /** Returns the pool that served an earlier attempt of this command and whose allocation has ended, or null. */
     private @Nullable PoolState answeredFrom(List<PoolState> locals, long commandId) {
         RecentRow.Entry known = replays.find(commandId);
         if (known instanceof RecentRow.Repeated repeated) {
@@ -168,7 +181,8 @@ final class PoolGroupBindingHandler {
     }
 
     private Outcome has(PoolState pool, Identity owner) {
-        return Refusals.holdsAnother(Invariant.present(draft.find(pool, owner), "%s had something", owner));
+        return Refusals.holdsAnother(
+                Invariant.present(draft.find(pool, owner), "the allocation of %s is missing", owner));
     }
 
     private Outcome give(long commandId, TakeSeat take, PoolState pool) {
@@ -213,11 +227,11 @@ final class PoolGroupBindingHandler {
         }
         Allocation then = now != null && now.commandId() == told.firstCommandId() ? now : ended(claim.group(), told);
         return then == null
-                ? Rejected.because(Reason.NO_SUCH_ALLOCATION, "what this request was about has ended since")
+                ? Rejected.because(Reason.NO_SUCH_ALLOCATION, "The allocation that this request referred to has ended.")
                 : Accepted.of(false, then);
     }
 
-    /** What a command was told before and has ended since; null: that is not known here any more. */
+    /** Returns the ended allocation that an earlier attempt received, or null if this segment does not record it. */
     private @Nullable Allocation ended(GroupView group, RecentRow.Repeated told) {
         RecentRow.Ended ended = endedOf(replays.find(told.firstCommandId()));
         PoolState pool = ended == null ? null : pools.get(ended.instance());
@@ -249,7 +263,7 @@ final class PoolGroupBindingHandler {
             return Accepted.UNCHANGED;
         }
         if (next != null && !next.owner().equals(claim.owner())) {
-            return Refusals.invalid("subscriber_id", "claims what somebody else holds");
+            return Refusals.invalid("subscriber_id", "does not match the holder of the claimed allocation");
         }
         book.claim(claim.group().group(), claim.owner(), next);
         return next == null ? Accepted.CHANGED : Accepted.of(true, next);
@@ -278,19 +292,19 @@ final class PoolGroupBindingHandler {
             if (held.row().causalLength() == keep.generation()) {
                 return goOn(commandId, keep, held);
             }
-            return keep.mayReturn() // to be claimed: its offer may be one that was not claimed in time
+            return keep.mayReturn() // the caller claims it: it may be an offer that was not claimed in time
                     ? Accepted.of(false, held.allocation())
                     : Refusals.generationChanged(pool, keep.owner(), keep.generation());
         }
         if (replays.find(commandId) != null) {
-            return offer(commandId, keep, pool); // the first answer again
+            return offer(commandId, keep, pool); // replays the first outcome
         }
         return held != null && keep.mayReturn() && isReturnable(pool, held)
                 ? offer(keep.returnId(), keep, pool)
                 : Refusals.nothingHeld(pool, keep.owner(), null);
     }
 
-    /** Exactly this holding goes on: as an offer only if it is one, else it is confirmed and extended. */
+    /** Extends the claimed allocation. An offer request extends only an offer; any other request also confirms it. */
     private Outcome goOn(long commandId, KeepSeat keep, UnitChange held) {
         RecentRow.Entry known = replays.find(commandId);
         boolean isOffer = held.row().stage().isOffer();

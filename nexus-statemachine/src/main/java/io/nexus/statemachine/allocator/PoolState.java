@@ -15,16 +15,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** What the owner derives from the rows of one pool instance. Single-threaded. */
+/**
+ * The in-memory state of one pool instance, which every voting replica derives from the pool's rows: bitmaps, indexes
+ * and counters. Single-threaded.
+ *
+ * <p>An allocation's generation is its causal length, an odd number. The pool's {@code floor} is an even number above
+ * the generation of every ended allocation, and a new allocation gets {@code floor + 1}. A unit therefore never has the
+ * same generation twice.
+ */
 final class PoolState {
-    /** Beyond this the causal lengths of a pool instance are used up: a billion changes of hands. */
+    /** The floor at which a pool instance has used up its generations, after about a billion reallocations. */
     private static final int FLOOR_MAX = Integer.MAX_VALUE - 3;
 
     private static final long UNSIGNED = 0xffff_ffffL;
 
     private PoolEntry entry;
     private AddressPlan plan;
-    /** Where the next free unit is sought: taken are those withheld, given, left or reserved. */
+    /** The bitmap that is searched for a free unit. Withheld, allocated, held and reserved units are taken. */
     private UnitBitmap units;
 
     private final RoaringBitmap given = new RoaringBitmap();
@@ -41,7 +48,7 @@ final class PoolState {
     private boolean filling;
     private byte @Nullable [] storedCounters;
 
-    /** Throws IllegalArgumentException for a pool that the catalogue should not have let in. */
+    /** Throws IllegalArgumentException for an invalid pool, which the catalogue should have rejected. */
     PoolState(PoolEntry entry, boolean sealed) {
         this.entry = entry;
         this.plan = AddressPlan.of(entry.spec());
@@ -51,14 +58,14 @@ final class PoolState {
     }
 
     /**
-     * A later revision. Units that it withholds and that are given stay given until they end.
+     * Applies a later revision of the pool. Allocated units that the revision withholds stay allocated until they end.
      *
-     * <p>Takes as long as going through all units that are taken: a second for a full pool of a /8.
+     * <p>This visits every taken unit, which takes about a second for a full /8.
      *
-     * @param next of the same instance; its units have the same numbers
+     * @param next a revision of the same instance, in which the units have the same indexes
      */
     void amend(PoolEntry next) {
-        plan = AddressPlan.of(next.spec()); // throws, before anything is changed, what the constructor throws
+        plan = AddressPlan.of(next.spec()); // an invalid pool throws before any change
         entry = next;
         units = UnitBitmap.of(plan);
         leftovers.withhold(plan);
@@ -97,17 +104,17 @@ final class PoolState {
         return allocated;
     }
 
-    /** Units that somebody has; not to be modified. */
+    /** Returns the live bitmap of allocated units, which the caller must not modify. */
     RoaringBitmap given() {
         return given;
     }
 
-    /** Units that nobody has but that are not free for everybody. */
+    /** Returns the units that are on hold or quarantined. */
     HoldIndex leftovers() {
         return leftovers;
     }
 
-    /** Which of what is allocated was given through which gateway. */
+    /** Returns the allocated units by gateway id, and the pending cutoffs. */
     GatewaySessions sessions() {
         return sessions;
     }
@@ -120,7 +127,7 @@ final class PoolState {
         return isInside(unit) && given.contains((int) unit);
     }
 
-    /** True if nobody has the unit but something is left of the last allocation. */
+    /** Returns true if the unit has a former row, which means that it is on hold or quarantined. */
     boolean isFormer(long unit) {
         return isInside(unit) && leftovers.contains(unit);
     }
@@ -130,9 +137,9 @@ final class PoolState {
     }
 
     /**
-     * The free unit that is next by the pool's policy; {@link UnitBitmap#NONE} if there is none.
+     * Returns the next free unit by the pool's policy, or {@link UnitBitmap#NONE}.
      *
-     * @param seed decides where to look by policy RANDOM: any number, the same on every member
+     * @param seed the start of the search under policy RANDOM; any number that is the same on every replica
      */
     long nextFree(long seed) {
         return switch (terms().policy()) {
@@ -142,32 +149,33 @@ final class PoolState {
         };
     }
 
-    /** False once the pool instance has changed hands so often that its causal lengths are used up. */
+    /** Returns false once the pool instance has used up its generations. */
     boolean hasCausalLengthLeft() {
         return floor < FLOOR_MAX;
     }
 
-    /** An allocation of the pool had this causal length, decided elsewhere: what is given from now on has a larger one. */
+    /** Raises the floor for an imported allocation, so that the floor covers its generation. */
     void hearOf(int causalLength) {
         floor = Math.max(floor, Math.min(causalLength - 1, FLOOR_MAX));
     }
 
-    /** Of the next allocation. */
+    /** Returns the generation of the next allocation. */
     int nextCausalLength() {
         return floor + 1;
     }
 
     /**
-     * Takes a unit that is free, or that this is left of.
+     * Marks a free, held or quarantined unit as allocated.
      *
-     * @param inTurn it was the next by policy: the turn goes on after it
+     * @param left the unit's former row, or null if it is free
+     * @param inTurn the pool's policy chose the unit, so the ROTATE cursor moves past it
      */
     void take(long unit, @Nullable FormerRow left, boolean inTurn) {
-        Invariant.check(!sealed, "allocation in the sealed pool %d", instance());
+        Invariant.check(!sealed, "sealed pool %d cannot allocate", instance());
         if (left != null) {
             leftovers.remove(unit, left);
         } else {
-            Invariant.check(!isAllocated(unit) && !isFormer(unit), "unit %d is taken already", unit);
+            Invariant.check(!isAllocated(unit) && !isFormer(unit), "unit %d is already taken", unit);
         }
         occupy(unit);
         given.add((int) unit);
@@ -178,14 +186,14 @@ final class PoolState {
     }
 
     /**
-     * An allocation ends.
+     * Marks an allocation as ended.
      *
-     * @param causalLength of the allocation
-     * @param left null: the unit is free
+     * @param causalLength the allocation's generation
+     * @param left the row that keeps the unit on hold or in quarantine; null frees the unit
      */
     void end(long unit, int causalLength, @Nullable FormerRow left) {
-        Invariant.check(isPossible(causalLength), "causal length %d above floor %d", causalLength, floor);
-        Invariant.check(isAllocated(unit), "unit %d is free already", unit);
+        Invariant.check(isPossible(causalLength), "causal length %d does not fit floor %d", causalLength, floor);
+        Invariant.check(isAllocated(unit), "unit %d is already free", unit);
         floor = Math.max(floor, causalLength + 1);
         given.remove((int) unit);
         allocated--;
@@ -196,14 +204,14 @@ final class PoolState {
         }
     }
 
-    /** The unit is not to be found any more. */
+    /** Hides the unit from the search for a free unit. */
     private void occupy(long unit) {
         if (!units.isTaken(unit)) {
             units.set(unit);
         }
     }
 
-    /** The unit is to be found again unless something else keeps it. */
+    /** Makes the unit free, unless it is still allocated, held, reserved or withheld. */
     private void vacate(long unit) {
         int bit = (int) unit;
         boolean isKept = given.contains(bit) || leftovers.contains(unit) || reserved.contains(bit);
@@ -212,7 +220,9 @@ final class PoolState {
         }
     }
 
-    /** The unit that is reserved for who asks, unless the pool withholds it since; {@link UnitBitmap#NONE}: there is none. */
+    /**
+     * Returns the unit that is reserved for the client, or {@link UnitBitmap#NONE} if there is none or it is withheld.
+     */
     long reservedFor(Identity owner, byte[] mac) {
         long unit = reservations.of(owner, mac);
         return unit == UnitBitmap.NONE || plan.isWithheld(unit) ? UnitBitmap.NONE : unit;
@@ -222,7 +232,7 @@ final class PoolState {
         return reservations;
     }
 
-    /** From now on the unit is the claimant's; its row, if it has one, does not change. */
+    /** Reserves a unit. An allocation or former row of the unit does not change. */
     void reserve(long unit, Claimant claimant) {
         reservations.add(unit, claimant);
         reserved.add((int) unit);
@@ -236,9 +246,9 @@ final class PoolState {
     }
 
     /**
-     * What was left of an allocation is something else now.
+     * Replaces the former row of a unit.
      *
-     * @param after null: the unit is free
+     * @param after the new row; null frees the unit
      */
     void change(long unit, FormerRow before, @Nullable FormerRow after) {
         leftovers.remove(unit, before);
@@ -249,7 +259,7 @@ final class PoolState {
         }
     }
 
-    /** A copy of what is known of the units from this one on. */
+    /** Returns a snapshot of the range of units that starts at {@code first}. */
     Belief belief(long first) {
         long end = Math.min(units.units(), first + Belief.UNITS);
         return new Belief(
@@ -268,12 +278,12 @@ final class PoolState {
 
     /* --------------- rows --------------- */
 
-    /** An allocation row that was found at the start. */
+    /** Loads a stored allocation row. */
     void found(long unit, AllocationRow row) {
         int causalLength = row.causalLength();
-        Invariant.check(!sealed, "allocation of unit %d in the sealed pool %d", unit, instance());
+        Invariant.check(!sealed, "unit %d is allocated in sealed pool %d", unit, instance());
         Invariant.check(isInside(unit), "unit %d is not in pool %d", unit, instance());
-        Invariant.check(isPossible(causalLength), "causal length %d above floor %d", causalLength, floor);
+        Invariant.check(isPossible(causalLength), "causal length %d does not fit floor %d", causalLength, floor);
         occupy(unit);
         given.add((int) unit);
         allocated++;
@@ -281,15 +291,15 @@ final class PoolState {
         bngs.changed(unit, null, row);
     }
 
-    /** A row of what is left of an allocation that was found at the start. */
+    /** Adds a former row for a unit that has no row yet. */
     void found(long unit, FormerRow left) {
         Invariant.check(isInside(unit), "unit %d is not in pool %d", unit, instance());
-        Invariant.check(left.causalLength() <= floor, "causal length %d above floor %d", left.causalLength(), floor);
+        Invariant.check(left.causalLength() <= floor, "causal length %d is above floor %d", left.causalLength(), floor);
         occupy(unit);
         leftovers.add(unit, left);
     }
 
-    /** A reservation that was found at the start, after the rows of the units. */
+    /** Loads a stored reservation. Reservations are loaded after the rows of the units. */
     void found(long unit, Claimant claimant) {
         Invariant.check(isInside(unit), "unit %d is not in pool %d", unit, instance());
         reserve(unit, claimant);
@@ -299,19 +309,19 @@ final class PoolState {
         return (causalLength & 1) == 1 && causalLength <= floor + 1;
     }
 
-    /** The counters row that was found at the start. */
+    /** Loads the stored counters row. */
     void found(CountersRow counters) {
-        Invariant.check(storedCounters == null, "counters of pool %d twice", instance());
+        Invariant.check(storedCounters == null, "pool %d has two counters rows", instance());
         Invariant.check(
                 counters.size() == plan.allocatable() && counters.cursor() < plan.unitCount(),
-                "counters of pool %d do not fit it: %s",
+                "the counters of pool %d do not match its size: %s",
                 instance(),
                 counters);
         goOn(counters.floor(), counters.cursor(), counters.crossed());
         storedCounters = counters.encode();
     }
 
-    /** Generations and the turn go on where a backup had them; before anybody has anything here. */
+    /** Sets the floor, cursor and crossed threshold from stored or backed-up counters. The pool must still be empty. */
     void goOn(int nextFloor, long nextCursor, int nextCrossed) {
         floor = nextFloor;
         cursor = nextCursor < plan.unitCount() ? nextCursor : 0;
@@ -323,28 +333,28 @@ final class PoolState {
         return new CountersRow(floor, cursor, allocated, plan.allocatable(), leftovers.count(), crossed, leaving);
     }
 
-    void fill(boolean isFilling) { // as long as it is, thresholds count as they did in its backup
+    void fill(boolean isFilling) { // during a restore, the backup's crossed threshold stays
         filling = isFilling;
     }
 
-    /** A batch is over: which threshold counts as crossed from now on. */
+    /** Updates the crossed utilization threshold at the end of a batch. */
     void settle() {
         crossed =
                 filling ? crossed : terms().thresholds().crossed(crossed, Shrinking.staying(this), plan.allocatable());
     }
 
-    /** Checks what was found at the start against itself. */
+    /** Checks that the loaded rows agree with the loaded counters. */
     void checkLoaded() {
-        Invariant.check(storedCounters != null, "no counters of pool %d", instance());
+        Invariant.check(storedCounters != null, "pool %d has no counters row", instance());
         Invariant.check(
                 Arrays.equals(storedCounters, counters().encode()),
-                "pool %d has %d allocations and %d more rows, and its counters say otherwise",
+                "pool %d has %d allocations and %d former rows, which contradicts its counters",
                 instance(),
                 allocated(),
                 leftovers.count());
     }
 
-    /** The counters row as it was stored last; null if there is none yet. */
+    /** Returns the last stored counters row, or null if none has been stored. */
     byte @Nullable [] storedCounters() {
         return storedCounters;
     }

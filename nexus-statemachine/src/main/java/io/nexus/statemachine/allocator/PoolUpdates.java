@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a batch changes of pools beyond the rows of their units. Lives for one batch. */
+/** Collects a batch's changes to pool, counter, cutoff and reservation rows. An instance lives for one batch. */
 final class PoolUpdates {
     private final Rows rows;
     private final Map<Integer, PoolState> touched = new TreeMap<>();
@@ -32,15 +32,15 @@ final class PoolUpdates {
         this.rows = rows;
     }
 
-    /** Counters or cut-offs of the pool may be others. */
+    /** Marks a pool whose counters or cutoffs may have changed. */
     void touch(PoolState pool) {
         touched.put(pool.instance(), pool);
     }
 
     /**
-     * A pool instance is new, another revision, or sealed.
+     * Writes the row of a pool that is new, updated or sealed.
      *
-     * @param clockMillis of the state
+     * @param clockMillis the state machine's clock
      */
     void put(PoolState pool, boolean sealed, long clockMillis) {
         change(
@@ -50,7 +50,7 @@ final class PoolUpdates {
                         : known.become(pool.entry(), sealed, clockMillis));
     }
 
-    /** What ended in the pool before this time may be missing in its history. */
+    /** Records that the pool's history may lack entries that ended before this time. */
     void forget(PoolState pool, long beforeMillis) {
         change(
                 pool,
@@ -66,7 +66,7 @@ final class PoolUpdates {
         touch(pool);
     }
 
-    /** A unit is reserved, or no more. */
+    /** Writes a reservation, or deletes it if the row is null. */
     void put(PoolState pool, long unit, @Nullable ReservationRow row) {
         byte[] key = RowKeys.reservation(pool.instance(), unit);
         ByteBuffer name = ByteBuffer.wrap(key);
@@ -75,7 +75,7 @@ final class PoolUpdates {
         reservations.put(name, new ReservationUpdate(before, row == null ? null : row.encode()));
     }
 
-    /** For whom the unit is reserved, this batch's changes included; null: for nobody. */
+    /** Returns the unit's reservation, including this batch's changes, or null. */
     @Nullable
     ReservationRow reservation(PoolState pool, long unit) {
         byte[] key = RowKeys.reservation(pool.instance(), unit);
@@ -84,7 +84,7 @@ final class PoolUpdates {
         return now == null ? null : ReservationRow.decode(now);
     }
 
-    /** Of pools, their counters and cut-offs. */
+    /** Appends the updates of pool, counter and cutoff rows. */
     void addPools(List<RowUpdate> updates) {
         pools.forEach((instance, update) ->
                 updates.add(new RowUpdate(RowKeys.pool(instance), update.before, update.after.encode())));

@@ -7,18 +7,20 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * In which step a command was last remembered: 16 to 24 bytes a command, the entries themselves stay in the RECENT
- * rows. A function of those rows alone, so that a member that was restarted forgets the same commands as the others.
+ * Maps each command id in the deduplication window to the seq of the RECENT row that holds its entry, at 16 to 24 bytes
+ * per id. The state depends only on those rows, so a restarted replica evicts the same ids as the others.
  * Single-threaded.
  */
 final class RecentCommands {
-    /** A command is remembered for at least so long by the state's clock, unless there are too many. */
+    /** The minimum time for which an id is kept, by the state machine's clock, unless there are too many ids. */
     static final long KEEP_MILLIS = DedupCommand.WINDOW_MILLIS_MAX;
 
-    /** So many are remembered at most in a segment; the oldest go first. */
+    /** The most ids that a segment keeps. The oldest are evicted first. */
     static final int COMMANDS_MAX = 262_144;
 
-    /** Old steps dropped with one batch: a batch adds at most one, so this keeps up and never makes a batch slow. */
+    /**
+     * The most rows that a batch drops for their age. A batch adds at most one, so eviction keeps up and stays cheap.
+     */
     static final int DROPPED_PER_BATCH_MAX = 16;
 
     /**
@@ -34,7 +36,11 @@ final class RecentCommands {
     /** Ids up to this time may have been evicted for lack of room; 0: none. */
     private volatile long evictedUntilMillis;
 
-    /** @param commands number of command ids in the step's row */
+    /**
+     * Describes one RECENT row.
+     *
+     * @param commands the number of command ids in the row
+     */
     private record RecentStep(long seq, long clockMillis, int commands) {}
 
     void clear() {
@@ -55,15 +61,17 @@ final class RecentCommands {
         evictedUntilMillis = remembered > COMMANDS_MAX - ROW_COMMANDS_BOUND ? steps.getFirst().clockMillis : 0;
     }
 
-    /** The step whose RECENT row knows the command; 0 if none does. */
+    /** Returns the seq of the RECENT row that contains the command id, or 0 if none does. */
     long stepOf(long commandId) {
         return stepOfCommand.get(commandId);
     }
 
-    /** Steps must be added in their order. */
+    /** Adds a RECENT row. Rows must be added in ascending order of seq. */
     void add(long seq, RecentRow row) {
         Invariant.check(
-                seq > 0 && (steps.isEmpty() || steps.getLast().seq < seq), "recent step %d is out of order", seq);
+                seq > 0 && (steps.isEmpty() || steps.getLast().seq < seq),
+                "the RECENT row of seq %d is out of order",
+                seq);
         int commands = 0;
         for (RecentRow.Entry entry : row.entries()) {
             for (long id : entry.commandIds()) {
@@ -77,10 +85,10 @@ final class RecentCommands {
     }
 
     /**
-     * The oldest step if it is to be forgotten at this time, else 0. The last step is never forgotten: its row may not
-     * be in the store yet.
+     * Returns the seq of the oldest row if it is due for eviction, otherwise 0. The newest row is never evicted,
+     * because it may not be in the store yet.
      *
-     * @param droppedAlready in this batch
+     * @param droppedAlready the number of rows that this batch has evicted
      */
     long forgettable(long clockMillis, int droppedAlready) {
         RecentStep oldest = steps.peekFirst();
@@ -91,10 +99,10 @@ final class RecentCommands {
         return tooOld || remembered > COMMANDS_MAX ? oldest.seq : 0;
     }
 
-    /** @param row of the oldest step */
+    /** Evicts the oldest row, which the caller passes in. */
     void forget(long seq, RecentRow row) {
         RecentStep oldest = steps.pollFirst();
-        Invariant.check(oldest != null && oldest.seq == seq, "step %d is not the oldest", seq);
+        Invariant.check(oldest != null && oldest.seq == seq, "the RECENT row of seq %d is not the oldest", seq);
         int commands = 0;
         for (RecentRow.Entry entry : row.entries()) {
             for (long id : entry.commandIds()) {
@@ -102,12 +110,15 @@ final class RecentCommands {
                 commands++;
             }
         }
-        Invariant.check(oldest != null && oldest.commands == commands, "step %d had other commands", seq);
+        Invariant.check(
+                oldest != null && oldest.commands == commands,
+                "the RECENT row of seq %d has an unexpected number of commands",
+                seq);
         remembered -= commands;
         updateWindow();
     }
 
-    /** Command ids in all rows together. */
+    /** Returns the number of command ids in all rows. */
     long remembered() {
         return remembered;
     }

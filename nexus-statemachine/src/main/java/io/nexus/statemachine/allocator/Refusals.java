@@ -11,45 +11,53 @@ import io.nexus.statemachine.rows.AllocationRow;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The answers "no" of a segment, and the checks that every command shares. Names no subscriber but the caller's. */
+/**
+ * Creates a segment's rejections and runs the checks that several commands share. A message names no subscriber other
+ * than the caller's. Users read these messages, and replicas store them: see {@link Rejected}.
+ */
 final class Refusals {
     private static final int UTF8_BYTES_PER_CHAR_MAX = 3;
 
     private Refusals() {}
 
     static Rejected unknownPool(int instance) {
-        return Rejected.because(Reason.NO_SUCH_POOL, "no pool instance %d in this segment", instance);
+        return Rejected.because(Reason.NO_SUCH_POOL, "Pool instance %d does not exist in this segment.", instance);
     }
 
     static Rejected sealed(PoolState pool) {
         return Rejected.because(
                 Reason.POOL_SEALED,
-                "pool %s is being deleted",
+                "Pool %s is being deleted.",
                 pool.entry().spec().id());
     }
 
     static Rejected draining(PoolState pool) {
         return Rejected.because(
                 Reason.POOL_DRAINING,
-                "pool %s is being emptied",
+                "Pool %s is draining and makes no new allocations.",
                 pool.entry().spec().id());
     }
 
-    /** Null if the owner and MAC can be stored. Requests were checked before; a log entry is checked again. */
+    /**
+     * Returns null if the identity, MAC address and attachment fit into a row. The API validates requests too, but the
+     * engine does not trust a log entry.
+     */
     static @Nullable Rejected ofOwner(Identity owner, byte[] mac, Attachment attachment) {
         if (!attachment.isPossible()) {
             return invalid(
                     "gateway_id",
-                    "must have at most " + Attachment.GATEWAY_BYTES_MAX + " bytes, and circuit_id at most "
+                    "must be at most " + Attachment.GATEWAY_BYTES_MAX + " bytes long, and circuit_id at most "
                             + Attachment.CIRCUIT_BYTES_MAX);
         }
         if (!isPossible(owner.subscriber())) {
-            return invalid("subscriber_id", "must have 1 to " + AllocationRow.SUBSCRIBER_BYTES_MAX + " bytes");
+            return invalid("subscriber_id", "must be 1 to " + AllocationRow.SUBSCRIBER_BYTES_MAX + " bytes long");
         }
         if (owner.duid().length > AllocationRow.DUID_BYTES_MAX) {
-            return invalid("duid", "must have at most " + AllocationRow.DUID_BYTES_MAX + " octets");
+            return invalid("duid", "must be at most " + AllocationRow.DUID_BYTES_MAX + " octets long");
         }
-        return mac.length == 0 || mac.length == AllocationRow.MAC_BYTES ? null : invalid("mac", "must have six octets");
+        return mac.length == 0 || mac.length == AllocationRow.MAC_BYTES
+                ? null
+                : invalid("mac", "must be six octets long");
     }
 
     private static boolean isPossible(String subscriber) {
@@ -59,7 +67,7 @@ final class Refusals {
                         || subscriber.getBytes(StandardCharsets.UTF_8).length <= AllocationRow.SUBSCRIBER_BYTES_MAX);
     }
 
-    /** Of a prefix that is no unit of the pool. */
+    /** Rejects a prefix that is not a unit of the pool. */
     static Rejected notOfPool(PoolState pool, Prefix prefix) {
         AddressPlan plan = pool.plan();
         if (!pool.entry().spec().contains(prefix)) {
@@ -69,42 +77,58 @@ final class Refusals {
         return invalid(
                 "ip",
                 prefix + " is not a /" + plan.prefix(0).length() + ", which pool "
-                        + pool.entry().spec().id() + " hands out");
+                        + pool.entry().spec().id() + " allocates");
     }
 
+    /** Rejects an invalid field. The message is {@code field: detail}, as in the API's own validation errors. */
     static Rejected invalid(String field, String detail) {
-        return new Rejected(Reason.INVALID_FIELD, field, detail);
+        return new Rejected(Reason.INVALID_FIELD, field, field + ": " + detail);
     }
 
     static Rejected idReused(String what) {
-        return new Rejected(Reason.REQUEST_ID_REUSED, "request_id", "was used before for " + what);
+        return new Rejected(
+                Reason.REQUEST_ID_REUSED,
+                "request_id",
+                "The request id was already used for " + what + ". Use a new request id.");
     }
 
-    /** @param waitMillis until something that is left can be given again; 0: not known */
+    /**
+     * Rejects a request to a full pool.
+     *
+     * @param waitMillis the time until a held or quarantined unit becomes available; 0 if unknown
+     */
     static Rejected exhausted(PoolState pool, long waitMillis) {
         String poolId = pool.entry().spec().id();
         if (!pool.hasCausalLengthLeft()) {
             return Rejected.because(
-                    Reason.POOL_EXHAUSTED, "pool %s has changed hands too often: create it again", poolId);
+                    Reason.POOL_EXHAUSTED,
+                    "Pool %s has used up its allocation generations. Delete it and create it again.",
+                    poolId);
         }
         int reserved = pool.reservations().size();
         return pool.leftovers().count() == 0 && reserved == 0
-                ? Rejected.because(Reason.POOL_EXHAUSTED, "all %d of pool %s are allocated", pool.allocated(), poolId)
+                ? Rejected.because(
+                        Reason.POOL_EXHAUSTED,
+                        "Pool %s is exhausted: all %d addresses are allocated.",
+                        poolId,
+                        pool.allocated())
                 : Rejected.because(
                         Reason.POOL_EXHAUSTED,
-                        "%d of pool %s are allocated and %d are held, in quarantine or declined%s%s",
-                        pool.allocated(),
+                        "Pool %s is exhausted: %d allocated, %d on hold, quarantined or declined%s.%s",
                         poolId,
+                        pool.allocated(),
                         pool.leftovers().count(),
-                        reserved == 0 ? "" : "; " + reserved + " are reserved",
-                        waitMillis == 0 ? "" : "; the next can be given in " + (waitMillis + 999) / 1_000 + " s");
+                        reserved == 0 ? "" : ", " + reserved + " reserved",
+                        waitMillis == 0
+                                ? ""
+                                : " The next address is available in " + (waitMillis + 999) / 1_000 + " s.");
     }
 
-    /** Not known yet whether something is free: most of what was released may be held for its last owners. */
+    /** Rejects a request to a full pool with a pending BNG release, whose units may become free or go on hold. */
     static Rejected beingReleased(PoolState pool) {
         return Rejected.because(
                 Reason.OVERLOADED,
-                "%d of pool %s are being released with their gateway: try again",
+                "A BNG release is still ending %d allocations in pool %s. Try again shortly.",
                 pool.sessions().left(),
                 pool.entry().spec().id());
     }
@@ -112,7 +136,7 @@ final class Refusals {
     static Rejected limit(PoolState pool, Identity owner) {
         return Rejected.because(
                 Reason.SUBSCRIBER_LIMIT,
-                "%s has %d in pool %s already, and no subscriber may have more",
+                "Subscriber %s has reached the limit of %d allocations per subscriber in pool %s.",
                 owner.subscriber(),
                 pool.terms().subscriberLimit(),
                 pool.entry().spec().id());
@@ -121,7 +145,7 @@ final class Refusals {
     static Rejected holdsAnother(UnitChange held) {
         return Rejected.because(
                 Reason.ADDRESS_TAKEN,
-                "%s holds %s in pool %s already: release it to get another",
+                "Subscriber %s already holds %s in pool %s. Release it to get another address.",
                 held.row().owner().subscriber(),
                 held.allocation().prefix(),
                 held.pool().entry().spec().id());
@@ -129,15 +153,18 @@ final class Refusals {
 
     static Rejected taken(PoolState pool, long unit) {
         return Rejected.because(
-                Reason.ADDRESS_TAKEN, "%s has another holder", pool.plan().prefix(unit));
+                Reason.ADDRESS_TAKEN,
+                "%s is allocated to another subscriber.",
+                pool.plan().prefix(unit));
     }
 
     static Rejected withheld(PoolState pool, Prefix prefix) {
         return Rejected.because(
                 Reason.NOT_ALLOCATABLE,
                 pool.entry().spec().stayingAddresses().contains(AddressRange.of(prefix))
-                        ? "%s is kept out of pool %s: network, broadcast, gateway or excluded"
-                        : "%s is in the part that pool %s gives up",
+                        ? "%s is not allocatable in pool %s: it is the network, broadcast or default gateway address,"
+                                + " or is excluded."
+                        : "%s is in the range that a shrink removes from pool %s.",
                 prefix,
                 pool.entry().spec().id());
     }
@@ -145,46 +172,47 @@ final class Refusals {
     static Rejected reserved(PoolState pool, long unit) {
         return Rejected.because(
                 Reason.ADDRESS_RESERVED,
-                "%s is reserved for somebody else",
+                "%s is reserved for another subscriber.",
                 pool.plan().prefix(unit));
     }
 
     static Rejected held(PoolState pool, long unit) {
         return Rejected.because(
                 Reason.ADDRESS_HELD,
-                "%s is held for its last owner",
+                "%s is on hold for its last holder.",
                 pool.plan().prefix(unit));
     }
 
     static Rejected quarantined(PoolState pool, long unit) {
         return Rejected.because(
                 Reason.ADDRESS_QUARANTINED,
-                "%s was released a short time ago and rests",
+                "%s was released recently and is quarantined.",
                 pool.plan().prefix(unit));
     }
 
     static Rejected declined(PoolState pool, long unit) {
         return Rejected.because(
                 Reason.ADDRESS_DECLINED,
-                "%s was found in use by somebody else and rests",
+                "%s is quarantined, because it may be in use by another device.",
                 pool.plan().prefix(unit));
     }
 
-    /** Says nothing of the generation that is: a repetition gets the same answer when it is another one again. */
+    /** The message omits the current generation, so a duplicate gets the same outcome even if that changes again. */
     static Rejected generationChanged(PoolState pool, Identity owner, int generation) {
         return Rejected.because(
                 Reason.GENERATION_CHANGED,
-                "what %s holds in pool %s is not of generation %d: it was released and allocated again since",
+                "The allocation of subscriber %s in pool %s is not generation %d. It has been released and"
+                        + " allocated again.",
                 owner.subscriber(),
                 pool.entry().spec().id(),
                 generation);
     }
 
-    /** Also where it holds something elsewhere: a repetition gets the same answer when it does not any more. */
+    /** Also applies if the allocation is at another BNG, so a duplicate gets the same outcome after that has ended. */
     static Rejected nothingHeldAt(PoolState pool, Identity owner, String gateway) {
         return Rejected.because(
                 Reason.NO_SUCH_ALLOCATION,
-                "%s has no such allocation in pool %s at gateway %s",
+                "Subscriber %s has no such allocation in pool %s at BNG %s.",
                 owner.subscriber(),
                 pool.entry().spec().id(),
                 gateway);
@@ -193,10 +221,14 @@ final class Refusals {
     static Rejected nothingHeld(PoolState pool, Identity owner, @Nullable Prefix prefix) {
         String poolId = pool.entry().spec().id();
         return prefix == null
-                ? Rejected.because(Reason.NO_SUCH_ALLOCATION, "%s holds nothing in pool %s", owner.subscriber(), poolId)
+                ? Rejected.because(
+                        Reason.NO_SUCH_ALLOCATION,
+                        "Subscriber %s has no allocation in pool %s.",
+                        owner.subscriber(),
+                        poolId)
                 : Rejected.because(
                         Reason.NO_SUCH_ALLOCATION,
-                        "%s does not hold %s in pool %s",
+                        "Subscriber %s does not hold %s in pool %s.",
                         owner.subscriber(),
                         prefix,
                         poolId);

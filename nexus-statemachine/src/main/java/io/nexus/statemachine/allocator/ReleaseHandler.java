@@ -20,16 +20,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Release, decline and expire. Every release is remembered, also one that found nothing: proposed again later it must
- * not free what its owner was given since. Lives for one batch.
+ * Applies Release, Decline and Expire. The id of every release is recorded, even if it found no allocation, so that a
+ * late duplicate cannot free an address that the subscriber got afterwards. An instance lives for one batch.
  */
 final class ReleaseHandler {
     private static final byte[] NOTHING = new byte[0];
-    /** Ends of fingerprints: of one that found another generation, which is answered otherwise, and of a decline. */
+    /** Fingerprint suffixes for a command that was rejected for its generation, and for a decline. */
     private static final int CHANGED = 1;
 
     private static final int DECLINES = 2;
-    /** Before the gateway that is named. */
+    /** The fingerprint tag that precedes a gateway id. */
     private static final int AT = 3;
 
     private final BatchTransaction draft;
@@ -60,7 +60,7 @@ final class ReleaseHandler {
                 command.instance(), command.owner(), command.prefix(), command.generation(), command.gateway(), true);
     }
 
-    /** An owner that gives up what it holds. */
+    /** The common fields of a Release or Decline command. */
     private record Call(
             int instance, Identity owner, @Nullable Prefix prefix, int generation, String gateway, boolean declines) {
         boolean names(Allocation allocation) {
@@ -125,7 +125,7 @@ final class ReleaseHandler {
             return call.nothingHeld(pool);
         }
         if (held.row().commandId() == commandId) {
-            return Refusals.idReused("the allocate");
+            return Refusals.idReused("the allocation");
         }
         if (!held.isOf(call.generation)) {
             replays.remember(new RecentRow.Refused(commandId, call.changedBody()));
@@ -158,12 +158,12 @@ final class ReleaseHandler {
         return Refusals.idReused("another request");
     }
 
-    /** Fingerprint of a release, part of the durable format: its test vectors must never change. */
+    /** Returns the fingerprint of a release. It is part of the stored format, so its test vectors must never change. */
     static int body(Release command) {
         return call(command).body();
     }
 
-    /** An offer ends before its time, as it would at its time; anything else stays. */
+    /** Ends an offer early, with the same effect as its expiry. Any other allocation stays. */
     Outcome withdraw(SeatCommand.LeaveSeat command, @Nullable PoolState pool) {
         UnitChange held = pool == null || pool.isSealed() ? null : draft.find(pool, command.owner());
         if (held == null || !held.row().stage().isOffer() || held.row().causalLength() != command.generation()) {
@@ -177,7 +177,7 @@ final class ReleaseHandler {
 
     /* --------------- expire --------------- */
 
-    /** Each unit is looked at again: it may have been renewed, released or given to somebody else meanwhile. */
+    /** Checks each unit again, because it may have been renewed, released or reallocated since the proposal. */
     Outcome expire(Expire command, @Nullable PoolState pool) {
         if (pool == null) {
             return Accepted.UNCHANGED;
@@ -198,14 +198,17 @@ final class ReleaseHandler {
         return changed ? new Accepted(true, ended, null) : Accepted.UNCHANGED;
     }
 
-    /** Ends a lease whose time is over. */
+    /** Ends an expired lease or offer. */
     void expire(UnitChange held) {
         replays.rememberEnd(held, draft.clockMillis());
         EndReason reason = held.row().stage().isOffer() ? EndReason.UNCONFIRMED : EndReason.EXPIRED;
         draft.end(held, Remains.released(held, draft.clockMillis(), draft), reason);
     }
 
-    /** True if the row of the unit changes. */
+    /**
+     * Frees a unit whose hold and quarantine are over, and returns true if its row changes. A pool with policy LRU
+     * keeps the row, which gives the order of reuse.
+     */
     private boolean reclaim(UnitChange held, FormerRow left) {
         PoolState pool = held.pool();
         if (!pool.isSealed() && left.freeAtMillis() > draft.clockMillis()) {
@@ -223,7 +226,7 @@ final class ReleaseHandler {
         if (isDeclined) {
             draft.become(held, left, last);
         }
-        draft.leave(held, last); // its row says when it was used last
+        draft.leave(held, last); // the row records the last use
         return isDeclined;
     }
 }

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Units in the order in which they may be given again, by the second, then by their number: about two bytes for each. The
- * first is found in the same time however many there are. Single-threaded.
+ * Orders units by the second at which they may be reallocated, then by index, at about two bytes per unit. The cost of
+ * finding the first unit does not depend on the number of units. Single-threaded.
  */
 final class ReleaseOrder {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private NavigableMap<Long, RoaringBitmap> bySecond = new TreeMap<>();
-    /** Those that are withheld: never the first, but back in their place when they are withheld no more. */
+    /** Withheld units. They are never first, and return to their place when they are no longer withheld. */
     private NavigableMap<Long, RoaringBitmap> apart = new TreeMap<>();
 
     private RoaringBitmap withheld = new RoaringBitmap();
@@ -23,14 +23,14 @@ final class ReleaseOrder {
     void add(long unit, long millis) {
         boolean added = of(unit).computeIfAbsent(millis / MILLIS_PER_SECOND, second -> new RoaringBitmap())
                 .checkedAdd((int) unit);
-        Invariant.check(added, "unit %d is there twice", unit);
+        Invariant.check(added, "unit %d is already queued", unit);
     }
 
     void remove(long unit, long millis) {
         long second = millis / MILLIS_PER_SECOND;
         NavigableMap<Long, RoaringBitmap> order = of(unit);
         RoaringBitmap units = order.get(second);
-        Invariant.check(units != null && units.checkedRemove((int) unit), "unit %d is not there", unit);
+        Invariant.check(units != null && units.checkedRemove((int) unit), "unit %d is not queued", unit);
         if (units != null && units.isEmpty()) {
             order.remove(second);
         }
@@ -40,18 +40,16 @@ final class ReleaseOrder {
         return withheld.contains((int) unit) ? apart : bySecond;
     }
 
-    /**
-     * The first unit of those that are not withheld; {@link UnitBitmap#NONE} if there is none.
-     */
+    /** Returns the first unit that is not withheld, or {@link UnitBitmap#NONE}. */
     long first() {
         Map.Entry<Long, RoaringBitmap> oldest = bySecond.firstEntry();
         return oldest == null ? UnitBitmap.NONE : oldest.getValue().first() & 0xffff_ffffL;
     }
 
     /**
-     * Takes as long as going through all that are here.
+     * Replaces the set of withheld units. This visits every queued unit.
      *
-     * @param units from now on these are withheld, and no others; not to be modified afterwards
+     * @param units the withheld units; the caller must not modify the bitmap afterwards
      */
     void withhold(RoaringBitmap units) {
         List<NavigableMap<Long, RoaringBitmap>> before = List.of(bySecond, apart);

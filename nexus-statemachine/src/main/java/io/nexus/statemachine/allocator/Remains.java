@@ -11,16 +11,20 @@ import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.FormerRow.Kind;
 import org.jspecify.annotations.Nullable;
 
-/** What stays of an allocation when it ends, by the terms of its pool. Pure. */
+/**
+ * The release policy. It computes what remains of an allocation when it ends: the {@link FormerRow} that keeps the unit
+ * on hold for its last holder, or in quarantine, according to the pool's {@link PoolTerms}. All methods are pure
+ * functions.
+ */
 public final class Remains {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private Remains() {}
 
     /**
-     * When and in which step something ended.
+     * The change set and time at which an allocation ended.
      *
-     * @param atMillis by the state's clock
+     * @param atMillis the time by the state machine's clock
      */
     private record End(int incarnation, long seq, long atMillis) {
         static End of(BatchTransaction draft, long atMillis) {
@@ -29,11 +33,11 @@ public final class Remains {
     }
 
     /**
-     * Of one that is released, or whose time is over. Null: its unit is free at once. A reserved unit is its claimant's
-     * without a hold. An offer that was never taken leaves nothing; one that was made to the last owner leaves it its
-     * right, from then on.
+     * Returns the former row for a released or expired allocation, or null if the unit is free at once. A reserved unit
+     * needs no hold. An unconfirmed offer leaves no row, unless it was made to the unit's last holder, whose right to
+     * return then starts again.
      *
-     * @param endedAtMillis now, or earlier if it was decided then
+     * @param endedAtMillis now, or the earlier time of the BNG release that ended the allocation
      */
     static @Nullable FormerRow released(UnitChange held, long endedAtMillis, BatchTransaction draft) {
         boolean isReserved = held.pool().reservations().at(held.unit()) != null;
@@ -41,9 +45,12 @@ public final class Remains {
     }
 
     /**
-     * Of one that a cut-off ended and whose row does not say so yet. Null: its unit is free.
+     * Returns the former row for an allocation that a BNG release has ended but whose stored row is not updated yet.
+     * Readers use it to see the unit as the engine will store it.
      *
-     * @param isReserved its unit, for whomever
+     * @param isReserved whether the unit is reserved, for any subscriber
+     * @param cutoff the pending release that covers the row
+     * @return the former row, or null if the unit is free
      */
     public static @Nullable FormerRow released(
             PoolTerms terms, AllocationRow row, boolean isReserved, CutoffsRow.Cutoff cutoff) {
@@ -53,7 +60,7 @@ public final class Remains {
 
     private static @Nullable FormerRow released(PoolTerms terms, AllocationRow row, End end) {
         long foreignMillis = row.usage().foreignUseUntilMillis() - end.atMillis;
-        if (foreignMillis > 0) { // another line reports this address, so nobody else may get it
+        if (foreignMillis > 0) { // another line reports this address, so no other subscriber may get it
             long restMillis = Math.max(foreignMillis, terms.quarantineSeconds() * MILLIS_PER_SECOND);
             return new FormerRow(
                     Kind.DECLINED,
@@ -76,7 +83,9 @@ public final class Remains {
         return former(isKept ? Kind.KEPT : Kind.YIELDING, row, end, terms.holdSeconds(), terms.quarantineSeconds());
     }
 
-    /** Of one whose owner found the address in use elsewhere. Null: the pool gives it out again at once. */
+    /**
+     * Returns the quarantine row for a declined address, or null if the pool does not quarantine declined addresses.
+     */
     static @Nullable FormerRow declined(PoolTerms terms, AllocationRow row, BatchTransaction draft) {
         End now = End.of(draft, draft.clockMillis());
         return terms.declineSeconds() == 0 ? null : former(Kind.DECLINED, row, now, 0, terms.declineSeconds());
@@ -94,7 +103,7 @@ public final class Remains {
                 restSeconds * MILLIS_PER_SECOND);
     }
 
-    /** Of what must rest although its unit is reserved: nobody is looked for that could have it earlier. */
+    /** Returns a quarantine row that nothing can override, for a unit that is reserved while it is quarantined. */
     static FormerRow unusable(FormerRow resting, BatchTransaction draft) {
         return new FormerRow(
                 Kind.DECLINED,
@@ -107,12 +116,12 @@ public final class Remains {
                 resting.restMillis());
     }
 
-    /** Of what an owner could have come back to, once it has something else in the pool. Null: nothing, it has rested. */
+    /** Returns the row for a unit whose last holder has lost its right to return, or null if the quarantine is over. */
     static @Nullable FormerRow abandoned(FormerRow former, BatchTransaction draft) {
         return former.restedAtMillis() <= draft.clockMillis() ? null : rested(former, draft);
     }
 
-    /** Of what nobody has a right to return to: when it can be given again. */
+    /** Returns a row with the same quarantine and no right to return. */
     static FormerRow rested(FormerRow former, BatchTransaction draft) {
         return new FormerRow(
                 Kind.RESTING,

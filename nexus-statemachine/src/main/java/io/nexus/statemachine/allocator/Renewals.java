@@ -14,8 +14,9 @@ import io.nexus.statemachine.rows.RecentRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renew and confirm: more time for what an owner has, and where it is attached from now on. Time is idempotent by itself. Where
- * the owner is counts once: it may have moved on before the command comes again. Lives for one batch.
+ * Applies Renew and Confirm, which extend an allocation and may update its attachment. A duplicate can safely extend
+ * the deadline again. The attachment is applied only once, because the subscriber may have moved before the duplicate
+ * arrives. An instance lives for one batch.
  */
 final class Renewals {
     private final BatchTransaction draft;
@@ -32,14 +33,14 @@ final class Renewals {
             return unusable == null ? Refusals.unknownPool(command.instance()) : unusable;
         }
         if (command.ttlSeconds() < 0) {
-            return Refusals.invalid("ttl_seconds", "must not be negative: " + command.ttlSeconds());
+            return Refusals.invalid("ttl_seconds", "must not be negative, but is " + command.ttlSeconds());
         }
         UnitChange held = draft.find(pool, command.owner());
         if (held == null) {
             return Refusals.nothingHeld(pool, command.owner(), null);
         }
         if (held.row().commandId() == commandId) {
-            return Refusals.idReused("the allocate");
+            return Refusals.idReused("the allocation");
         }
         if (!held.isOf(command.generation())) {
             return Refusals.generationChanged(pool, command.owner(), command.generation());
@@ -80,12 +81,14 @@ final class Renewals {
         }
         RecentRow.Entry known = replays.find(commandId);
         if (known != null && !(known instanceof RecentRow.Repeated)) {
-            return Refusals.idReused("an allocate or a release");
+            return Refusals.idReused("an allocation or a release");
         }
         return attachment.isPossible() ? null : Refusals.ofOwner(owner, new byte[0], attachment);
     }
 
-    /** Remembered only if it says where the owner is: most renewals do not, and leave nothing but their row. */
+    /**
+     * Records the command id only if the command has an attachment. Most renewals have none and write only their row.
+     */
     private Outcome goOn(long commandId, UnitChange held, LeaseTerms terms, Attachment told) {
         boolean isNews = !told.isNone() && replays.find(commandId) == null;
         boolean changed = extend(held, terms, Stage.ACTIVE, isNews ? told : Attachment.NONE);
@@ -95,7 +98,10 @@ final class Renewals {
         return Accepted.of(changed, held.allocation());
     }
 
-    /** Also where the deadline has passed: until the log says so the lease is held. False if nothing changes. */
+    /**
+     * Extends an allocation, and returns false if nothing changes. A lease past its deadline can still be extended,
+     * because it lasts until a log entry ends it.
+     */
     boolean extend(UnitChange held, LeaseTerms terms, Stage stage, Attachment attachment) {
         AllocationRow extended = terms.extend(held.row(), stage, attachment, draft);
         if (extended == null) {

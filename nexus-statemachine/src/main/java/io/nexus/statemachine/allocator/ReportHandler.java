@@ -99,7 +99,7 @@ final class ReportHandler {
         return new Outcome.Reported(matches, conflicts, hasStopped && matches.isEmpty(), refusal);
     }
 
-    /** The units that the report may concern, in order. */
+    /** Returns the units that the report may concern, in ascending order. */
     private Map<Long, Reference> candidates() {
         Map<Long, Reference> candidates = new TreeMap<>();
         for (Prefix prefix : command.named()) {
@@ -122,7 +122,7 @@ final class ReportHandler {
         return candidates;
     }
 
-    /** What a DHCPv6 client holds under its DUID is that client's to renew and release. */
+    /** Excludes leases with a DUID, which only their DHCPv6 client may renew and release. */
     static boolean isLineLease(UnitChange held) {
         return held.isAllocated() && held.row().owner().duid().length == 0;
     }
@@ -221,7 +221,7 @@ final class ReportHandler {
 
     /* --------------- an address that is not the line's --------------- */
 
-    /** The lease ended under the session, or never existed. */
+    /** Allocates the reported address, whose lease ended during the session or never existed. */
     private void reclaim(long commandId, UnitChange unit) {
         if (report.is(Flag.STOP) || command.isOutdated() || hasStopped) {
             return;

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Which units of a pool are reserved, and for whom. Costs nothing where none are. Single-threaded. */
+/** Indexes a pool's reservations by unit and by claimant. An empty index costs nothing. Single-threaded. */
 final class Reservations {
-    /** They are all in memory. */
+    /** The most reservations in one pool. The limit exists because all of them are in memory. */
     static final int RESERVATIONS_MAX = 65_536;
 
-    private final Map<Long, Claimant> byUnit = new HashMap<>(); // only iterated in order
+    private final Map<Long, Claimant> byUnit = new HashMap<>(); // only iterated after sorting
     private final Map<Claimant, Long> byClaimant = new HashMap<>(); // never iterated
 
     int size() {
@@ -30,27 +30,27 @@ final class Reservations {
     }
 
     void remove(long unit) {
-        Claimant claimant = Objects.requireNonNull(byUnit.remove(unit), "reserved before");
+        Claimant claimant = Objects.requireNonNull(byUnit.remove(unit), "the unit is not reserved");
         byClaimant.remove(claimant);
     }
 
-    /** For whom the unit is reserved; null: for nobody. */
+    /** Returns the claimant for which the unit is reserved, or null. */
     @Nullable
     Claimant at(long unit) {
         return byUnit.get(unit);
     }
 
-    /** All reserved units, ascending. */
+    /** Returns all reserved units in ascending order. */
     List<Long> units() {
         return byUnit.keySet().stream().sorted().toList();
     }
 
-    /** The unit that is reserved for exactly this claimant; {@link UnitBitmap#NONE} if there is none. */
+    /** Returns the unit that is reserved for exactly this claimant, or {@link UnitBitmap#NONE}. */
     long of(Claimant claimant) {
         return byClaimant.getOrDefault(claimant, UnitBitmap.NONE);
     }
 
-    /** The unit for who asks, by subscriber first, then DUID, then MAC; {@link UnitBitmap#NONE} if there is none. */
+    /** Returns a client's reserved unit, matched by subscriber id, then DUID, then MAC, or {@link UnitBitmap#NONE}. */
     long of(Identity owner, byte[] mac) {
         if (byUnit.isEmpty()) {
             return UnitBitmap.NONE;

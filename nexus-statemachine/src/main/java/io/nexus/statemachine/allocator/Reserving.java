@@ -15,7 +15,9 @@ import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import org.jspecify.annotations.Nullable;
 
-/** Reserve and unreserve: idempotent by their content. Lives for one batch. */
+/**
+ * Applies Reserve and Unreserve. Both are idempotent, so their ids are not recorded. An instance lives for one batch.
+ */
 final class Reserving {
     private static final byte[] NO_MAC = {};
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -37,9 +39,10 @@ final class Reserving {
     }
 
     /**
-     * Also what the pool withholds by now: the reservation counts again when it does not any more.
+     * Reserves a unit even if the pool withholds it. Such a reservation takes effect when the unit is no longer
+     * withheld.
      *
-     * @param sinceMillis now, or earlier if it was decided elsewhere
+     * @param sinceMillis now, or the original time of a restored reservation
      */
     Outcome reserveAnyway(Reserve command, PoolState pool, long sinceMillis) {
         long unit = pool.plan().unit(command.prefix()).orElseThrow();
@@ -49,20 +52,22 @@ final class Reserving {
             return Accepted.of(false, pool.entry());
         }
         if (already != null) {
-            return Rejected.because(Reason.ADDRESS_RESERVED, "%s is reserved for %s", command.prefix(), already);
+            return Rejected.because(
+                    Reason.ADDRESS_RESERVED, "%s is already reserved for %s.", command.prefix(), already);
         }
         long other = pool.reservations().of(claimant);
         if (other != UnitBitmap.NONE) {
             return Rejected.because(
                     Reason.ADDRESS_RESERVED,
-                    "%s is reserved for %s already",
+                    "%s is already reserved for %s, and a client can have only one reservation in a pool.",
                     pool.plan().prefix(other),
                     claimant);
         }
         if (pool.reservations().size() >= Reservations.RESERVATIONS_MAX) {
             return Refusals.invalid(
                     "ip",
-                    "a pool has at most " + Reservations.RESERVATIONS_MAX + " reservations, and this one has them");
+                    "cannot be reserved, because the pool has reached the limit of " + Reservations.RESERVATIONS_MAX
+                            + " reservations");
         }
         UnitChange held = draft.at(pool, unit);
         if (held.isAllocated() && !claimant.is(held.row().owner(), held.row().mac())) {
@@ -75,8 +80,8 @@ final class Reserving {
     }
 
     /**
-     * Nobody comes back to a unit that is reserved from now on; but it rests as long as it would have, unless it is reserved for
-     * its last owner.
+     * Removes the right to return to a unit that is being reserved. Its quarantine continues, unless the unit is
+     * reserved for its last holder.
      */
     private void clear(UnitChange held, Claimant claimant) {
         FormerRow left = held.former();
@@ -103,8 +108,9 @@ final class Reserving {
     }
 
     /**
-     * What is reserved does not rest for its claimant; for everybody else it does, from its last use. Where the history is kept
-     * for less than the quarantine, it may have been in use until the history begins.
+     * Quarantines a unit whose reservation ends, counting from its last use; a reserved unit had no quarantine. If the
+     * pool keeps history for less than the quarantine, the method assumes that the unit was in use until the history
+     * begins.
      */
     private void rest(UnitChange held, Claimant claimant) {
         PoolState pool = held.pool();
@@ -132,7 +138,7 @@ final class Reserving {
         }
     }
 
-    /** A DUID in hex may be longer than a row can name a subscriber. */
+    /** Truncates the claimant's name, because a DUID in hex may be longer than a row's subscriber id. */
     private static Identity named(Claimant claimant) {
         String name = claimant.shownName();
         return Identity.of(name.substring(0, Math.min(name.length(), AllocationRow.SUBSCRIBER_BYTES_MAX)));

@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far pools have come back from backups. As long as it is not known who has what in a pool, nobody is given anything
- * there, or told that he has nothing. Lives as long as the engine; single-threaded.
+ * Tracks how far each pool has been restored from a backup. While a pool's allocations are incomplete, the segment
+ * neither allocates from it nor reports that a subscriber has no allocation in it. An instance lives as long as the
+ * engine and is single-threaded.
  */
 final class RestoredPools {
     private final Map<Integer, Restoration> pools = new TreeMap<>(); // by instance
@@ -34,12 +35,12 @@ final class RestoredPools {
         changes.clear();
     }
 
-    /** A row that was found at the start, after that of its pool. */
+    /** Loads a stored restoration row. The pool's own row is loaded first. */
     void found(PoolState pool, byte[] value) {
         enter(pool, RestorationRow.decode(value).restoration());
     }
 
-    /** Null: nothing ever came back into this instance. */
+    /** Returns the progress of a pool instance, or null if it has never been restored into. */
     @Nullable
     Restoration of(int instance) {
         return pools.get(instance);
@@ -54,14 +55,14 @@ final class RestoredPools {
         }
     }
 
-    /** Its segment hears of it for the first time, and not from who restores it. */
+    /** Blocks a pool that awaits a restore, if OpenPool reaches the segment before BeginRestore does. */
     void opened(PoolState pool) {
         if (pool.entry().returning()) {
             put(pool, Restoration.AWAITED);
         }
     }
 
-    /** Whoever had something in it, nobody will have it there. */
+    /** Unblocks a pool that was sealed during its restore, because no allocation can be restored into it any more. */
     void ended(PoolState pool) {
         Restoration known = pools.get(pool.instance());
         if (known != null && known.stage() == Stage.FILLING) {
@@ -80,7 +81,7 @@ final class RestoredPools {
         }
     }
 
-    /** Why the command has to wait until it is known again who has what; null if it has not. */
+    /** Returns the rejection for a command that must wait until the allocations are restored, or null. */
     @Nullable
     Rejected refusal(Command command, BatchTransaction draft, Map<Integer, PoolState> states) {
         if (filling.isEmpty()) {
@@ -105,13 +106,14 @@ final class RestoredPools {
     }
 
     private static Rejected restoring() {
-        return Rejected.because(Reason.SEGMENT_RECOVERING, "the pool is coming back from a backup: try again");
+        return Rejected.because(
+                Reason.SEGMENT_RECOVERING, "The pool is being restored from a backup. Try again shortly.");
     }
 
-    /** The rows' changes in this batch. */
+    /** Appends this batch's changes to the restoration rows. */
     void write(List<RowUpdate> to) {
         changes.forEach((instance, change) -> {
-            Restoration now = Invariant.present(pools.get(instance), "restoration of pool %d", instance);
+            Restoration now = Invariant.present(pools.get(instance), "the restoration of pool %d is missing", instance);
             to.add(new RowUpdate(RowKeys.restoration(instance), change.before, new RestorationRow(now).encode()));
         });
         changes.clear();

@@ -33,8 +33,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings pools back from a backup, rows in their order and each once: what is proposed again is answered again and
- * changes nothing. Lives for one batch.
+ * Applies BeginRestore and RestoreRows, which restore a pool from a backup. Rows are applied in order and once each: a
+ * duplicate command gets an outcome again and changes nothing. An instance lives for one batch.
  */
 final class RestoredRows {
     private static final int PERCENT_MAX = 100;
@@ -54,8 +54,10 @@ final class RestoredRows {
     }
 
     /**
-     * @param open makes a pool known
-     * @param seal ends the pool of an instance
+     * Applies a restore command.
+     *
+     * @param open opens a pool in this segment
+     * @param seal seals a pool instance
      */
     Outcome decide(RestoreCommand command, Function<PoolEntry, Outcome> open, IntFunction<Outcome> seal) {
         if (command instanceof BeginRestore begin) {
@@ -63,7 +65,8 @@ final class RestoredRows {
         } else if (command instanceof RestoreRows rows) {
             return enter(rows);
         }
-        return Rejected.because(Reason.INVARIANT_BROKEN, "only the meta group decides about the catalogue");
+        return Rejected.because(
+                Reason.INVARIANT_BROKEN, "A segment received a catalogue command, which only the meta group applies.");
     }
 
     /* --------------- the pool --------------- */
@@ -102,14 +105,16 @@ final class RestoredRows {
         Restoration known = restored.of(command.instance());
         if (pool == null || known == null || known.backup() != command.backup()) {
             return Rejected.because(
-                    Reason.NO_SUCH_POOL, "nothing of this backup comes into pool %d", command.instance());
+                    Reason.NO_SUCH_POOL,
+                    "This backup is not being restored into pool instance %d.",
+                    command.instance());
         }
         boolean again = command.next() <= known.entered() && command.first() < command.next();
         if (!again
                 && (command.first() != known.entered() || command.rows().size() > command.next() - command.first())) {
             return Rejected.because(
                     Reason.INVALID_FIELD,
-                    "rows from %d on do not follow the first %d",
+                    "The restore is out of order: the command starts at row %d, but %d rows have been restored.",
                     command.first(),
                     known.entered());
         }
@@ -132,7 +137,7 @@ final class RestoredRows {
 
     private @Nullable Refusal enter(PoolState pool, RowChange row, boolean exact, boolean changes) {
         try {
-            byte[] value = Objects.requireNonNull(row.value(), "no deletions");
+            byte[] value = Objects.requireNonNull(row.value(), "a backup row has no value");
             long unit = RowKeys.unit(row.key());
             if (RowKeys.instance(row.key()) != pool.instance() || !pool.isInside(unit)) {
                 return new Refusal(Why.UNUSABLE, "");
@@ -160,7 +165,7 @@ final class RestoredRows {
     private @Nullable Refusal reservation(PoolState pool, long unit, ReservationRow row, boolean changes) {
         Claimant there = pool.reservations().at(unit);
         if (row.claimant().equals(there) || pool.isSealed() || pool.plan().isGivenUp(unit)) {
-            return null; // of what is gone nobody gets anything
+            return null; // a sealed pool or a removed unit needs no reservation
         }
         long now = draft.clockMillis();
         long since = draft.history().isUnreservedSince(pool, unit, row.sinceMillis()) ? now : row.sinceMillis();
@@ -172,7 +177,7 @@ final class RestoredRows {
     private @Nullable Refusal history(PoolState pool, long unit, Past past, boolean changes) {
         long ended = past.endedMillis();
         if (draft.history().isPast(pool, ended)) {
-            return null; // the pool would forget it at once
+            return null; // it is older than the pool's retention period
         }
         boolean isTenure = RowKeys.kind(past.key()) == RowKeys.HISTORY;
         boolean fits = past.beganMillis() >= 0
@@ -181,7 +186,7 @@ final class RestoredRows {
         return fits && draft.history().enter(past, changes) ? null : new Refusal(Why.KNOWN_OTHERWISE, "");
     }
 
-    /** Since when the unit is whose it is, or nobody's; now, if nothing is known of it. */
+    /** Returns the time since which the unit has had its current holder or none; now, if the unit has no row. */
     private long hadSince(PoolState pool, long unit) {
         UnitChange here = draft.at(pool, unit);
         FormerRow left = here.former();

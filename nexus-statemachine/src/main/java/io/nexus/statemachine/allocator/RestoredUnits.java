@@ -11,8 +11,8 @@ import io.nexus.statemachine.rows.RowKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a backup says of units: who has them, or had them last and may return. Entered where nothing newer is known; an
- * allocation that cannot come back becomes history. Lives for one batch.
+ * Restores the allocation and former rows of a backup. A row is restored unless the segment has newer information about
+ * its unit or holder. An allocation that cannot be restored becomes a history entry. An instance lives for one batch.
  */
 final class RestoredUnits {
     private final BatchTransaction draft;
@@ -24,18 +24,18 @@ final class RestoredUnits {
     }
 
     /**
-     * Why a row was not entered.
+     * The reason why a row was not restored.
      *
-     * @param by who has the address, or what its owner has instead; may be empty
+     * @param by the address's current holder, or what the row's holder has instead; may be empty
      */
     record Refusal(Why why, String by) {}
 
-    /* --------------- who has it --------------- */
+    /* --------------- allocations --------------- */
 
     /**
-     * Null if it is so now, or is so already.
+     * Restores an allocation, and returns null if it is in place afterwards.
      *
-     * @param exact the pool had nothing of its own before: the generation stays
+     * @param exact the pool was empty before the restore, so the allocation keeps its generation
      */
     @Nullable
     Refusal allocation(PoolState pool, long unit, AllocationRow theirs, boolean exact) {
@@ -52,7 +52,7 @@ final class RestoredUnits {
         }
         UnitChange known = mayBeInUse ? null : draft.ofOwner(pool, theirs.owner());
         if (known != null && known.unit() != unit) {
-            draft.abandon(known); // nobody has two in one pool, be it a right to return
+            draft.abandon(known); // one allocation or right to return per subscriber and pool
         }
         pool.hearOf(theirs.causalLength());
         int generation = exact ? theirs.causalLength() : Math.max(theirs.causalLength(), pool.nextCausalLength());
@@ -64,7 +64,7 @@ final class RestoredUnits {
         return refusal;
     }
 
-    /** Without any effect. */
+    /** Returns why the allocation cannot be restored, or null. This changes nothing. */
     @Nullable
     Refusal refusal(PoolState pool, long unit, AllocationRow theirs, boolean exact) {
         UnitChange here = draft.at(pool, unit);
@@ -84,7 +84,7 @@ final class RestoredUnits {
         }
         FormerRow left = known == null ? null : known.former();
         if (left != null && left.endedAtMillis() > theirs.renewedAtMillis()) {
-            return new Refusal(Why.ENDED, ""); // he had something else after it
+            return new Refusal(Why.ENDED, ""); // the holder had another address later
         }
         Claimant claimant = pool.reservations().at(unit);
         if (claimant != null && !claimant.is(theirs.owner(), theirs.mac())) {
@@ -101,7 +101,10 @@ final class RestoredUnits {
                 || draft.history().firstAfter(here.pool(), here.unit(), millis) != null;
     }
 
-    /** He had it until somebody else did, or until his lease was over: it is not known any better. */
+    /**
+     * Adds a history entry for an allocation that is not restored. Its true end is unknown, so the entry lasts until
+     * the next holder's start or the lease's deadline, whichever is earlier.
+     */
     void remember(PoolState pool, long unit, AllocationRow theirs) {
         HistoryNotes notes = draft.history();
         HistoryNotes.Past next = notes.firstAfter(pool, unit, theirs.attachedAtMillis());
@@ -121,9 +124,9 @@ final class RestoredUnits {
                 : left == null ? draft.clockMillis() : left.endedAtMillis();
     }
 
-    /* --------------- who had it last --------------- */
+    /* --------------- holds and quarantines --------------- */
 
-    /** Null if it is so now, is so already, or does not matter any more. */
+    /** Restores a former row, and returns null if it is in place afterwards or no longer matters. */
     @Nullable
     Refusal former(PoolState pool, long unit, FormerRow theirs, boolean changes) {
         UnitChange here = draft.at(pool, unit);
@@ -148,7 +151,7 @@ final class RestoredUnits {
         return null;
     }
 
-    /** One right for each owner, and none to what is reserved; but it rests. */
+    /** Removes the right to return if the unit is reserved or the holder has another unit. The quarantine stays. */
     private @Nullable FormerRow allowed(PoolState pool, long unit, FormerRow left) {
         if (left.kind() != FormerRow.Kind.DECLINED && pool.reservations().at(unit) != null) {
             FormerRow resting = Remains.abandoned(left, draft);

@@ -8,8 +8,9 @@ import io.nexus.statemachine.rows.RecentRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a pool instance. That it was refused is remembered: proposed again later, the command must not end a pool
- * of which somebody was told that it stays. Lives for one batch.
+ * Applies SealPool, which closes an empty pool instance for good before it is deleted. The id of a rejected command is
+ * recorded, so that a late duplicate cannot seal a pool after the caller was told that it stays. An instance lives for
+ * one batch.
  */
 final class Sealing {
     private final BatchTransaction draft;
@@ -47,7 +48,7 @@ final class Sealing {
             return known instanceof RecentRow.Refused refused && refused.body() == instance
                     ? Rejected.because(
                             Reason.POOL_IN_USE,
-                            "pool %s was in use when this was asked first: ask again",
+                            "Pool %s was in use at the first attempt of this request. Send a new request.",
                             pool.entry().spec().id())
                     : Refusals.idReused("another request");
         }
@@ -55,7 +56,7 @@ final class Sealing {
             draft.unreserve(pool, unit);
         }
         pool.seal();
-        expiry.reset(instance, pool.leftovers().units()); // nobody comes back to a pool that is gone
+        expiry.reset(instance, pool.leftovers().units()); // a sealed pool needs no holds
         restored.ended(pool);
         draft.pools().put(pool, true, draft.clockMillis());
         return Accepted.of(true, pool.entry());
@@ -77,12 +78,12 @@ final class Sealing {
         return held == 0
                 ? Rejected.because(
                         Reason.OVERLOADED,
-                        "the last %d of pool %s are being released",
+                        "The last %d allocations of pool %s are still being released. Try again shortly.",
                         pool.allocated(),
                         pool.entry().spec().id())
                 : Rejected.because(
                         Reason.POOL_IN_USE,
-                        "pool %s has %d allocations",
+                        "Pool %s still has %d allocations. Release them first.",
                         pool.entry().spec().id(),
                         held);
     }

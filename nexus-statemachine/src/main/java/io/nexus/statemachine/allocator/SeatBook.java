@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of pool groups as one batch sees them: stored ones with its own changes laid over them. Lives for one batch. */
+/**
+ * Reads and writes the pool group rows of a home segment: group revisions and claims. Reads include the changes of the
+ * current batch. An instance lives for one batch.
+ */
 final class SeatBook {
     private final Rows rows;
     private final Map<ByteBuffer, RowUpdate> updates = new LinkedHashMap<>();
@@ -25,7 +28,7 @@ final class SeatBook {
         this.rows = rows;
     }
 
-    /** The group's revision as this home has last heard of it. */
+    /** Returns the latest revision of the pool group that this segment has seen, or 0. */
     int revision(int group) {
         byte[] row = get(SeatKeys.group(group));
         return row == null ? 0 : (int) new ByteReader(row).u32();
@@ -35,7 +38,7 @@ final class SeatBook {
         put(SeatKeys.group(group), new ByteWriter(4).u32(revision).toByteArray());
     }
 
-    /** What the owner claimed as its seat; null: nothing. */
+    /** Returns the allocation in another segment that the subscriber has claimed as its binding, or null. */
     @Nullable
     Allocation claimed(int group, Identity owner) {
         byte[] row = get(SeatKeys.seat(group, owner));
@@ -43,7 +46,7 @@ final class SeatBook {
         return claimed != null && claimed.owner().equals(owner) ? claimed : null;
     }
 
-    /** @param seat null: none */
+    /** Stores the subscriber's claim, or deletes it if the allocation is null. */
     void claim(int group, Identity owner, @Nullable Allocation seat) {
         put(SeatKeys.seat(group, owner), seat == null ? null : new SeatRow(seat).encode());
     }

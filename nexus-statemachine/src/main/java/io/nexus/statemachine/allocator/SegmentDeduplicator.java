@@ -40,7 +40,11 @@ final class SegmentDeduplicator {
         this.windowMillis = windowMillis;
     }
 
-    /** @param engine applies a command that is not a wrapper */
+    /**
+     * Applies a command that may be wrapped.
+     *
+     * @param engine applies a command that is not a wrapper
+     */
     Outcome decide(long commandId, Command command, Function<Command, Outcome> engine) {
         if (command instanceof Retry retry) {
             return retry.ageMillis() < windowMillis
@@ -127,8 +131,7 @@ final class SegmentDeduplicator {
         // NO_SUCH_ALLOCATION would make the caller of KeepSeat go on and allocate another address.
         return isKeep
                 ? endedSince()
-                : Rejected.because(
-                        Reason.NO_SUCH_ALLOCATION, "the allocation that this request renewed has ended since");
+                : Rejected.because(Reason.NO_SUCH_ALLOCATION, "The allocation that this request renewed has ended.");
     }
 
     /**
@@ -145,7 +148,7 @@ final class SegmentDeduplicator {
         if (first != null) {
             return take.requested() == null || take.requested().equals(first.prefix())
                     ? new Replayed(Accepted.of(first.commandId() == commandId, first))
-                    : Refusals.idReused("an allocate that named another address");
+                    : Refusals.idReused("an allocation of another address");
         }
         if (known != null) {
             return endedSince();
@@ -166,7 +169,7 @@ final class SegmentDeduplicator {
     }
 
     private static Rejected endedSince() {
-        return Refusals.idReused("an allocation that has ended since");
+        return Refusals.idReused("an allocation that has ended");
     }
 
     /** The live allocation that the command made for the holder in any pool of the segment. */

@@ -39,9 +39,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who has which address in one segment. What it knows beyond the rows (bitmaps, counters, who expires when,
- * which commands were seen) follows from the rows alone and is rebuilt by {@link #load}. One thread, but for
- * {@link #due}, which any thread may call.
+ * The state machine of one segment: it decides which subscriber holds which address in the segment's pools. It passes
+ * each command of a batch to a handler and returns the outcomes with the row updates.
+ *
+ * <p>All in-memory state (bitmaps, counters, deadlines and recent command ids) is derived from the rows, and
+ * {@link #load} rebuilds it. The engine is single-threaded, except that any thread may call {@link #due} and
+ * {@link #dedupWindowMillis}.
  */
 public final class SegmentEngine implements Engine {
     private static final byte[] EVERYTHING = new byte[0];
@@ -53,18 +56,26 @@ public final class SegmentEngine implements Engine {
 
     private final HistorySweep sweep = new HistorySweep();
     private final Adoption adoption = new Adoption();
-    private final Set<Integer> cutOff = ConcurrentHashMap.newKeySet(); // instances with releases not carried out
+    private final Set<Integer> cutOff = ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
     private final int releasedPerBatch;
 
     private volatile @Nullable Rows rows;
     private long clockMillis;
 
-    /** @param segment number of the group, from 1 */
+    /**
+     * Creates an engine, which must be loaded before it applies a batch.
+     *
+     * @param segment the segment number, starting at 1
+     */
     public SegmentEngine(int segment) {
         this(segment, GatewayReleases.ROWS_PER_BATCH);
     }
 
-    /** @param releasedPerBatch rows that the release of a gateway changes at once; the same on every member */
+    /**
+     * Creates an engine for tests.
+     *
+     * @param releasedPerBatch the most rows that BNG releases change in a batch; must be the same on every replica
+     */
     SegmentEngine(int segment, int releasedPerBatch) {
         this.segment = segment;
         this.releasedPerBatch = releasedPerBatch;
@@ -74,7 +85,8 @@ public final class SegmentEngine implements Engine {
 
     @Override
     public void load(Rows stored, @Nullable Position position) {
-        Invariant.check(position == null || position.stream() == segment, "rows of another segment than %d", segment);
+        Invariant.check(
+                position == null || position.stream() == segment, "the rows do not belong to segment %d", segment);
         pools.clear();
         expiry.clear();
         recent.clear();
@@ -83,7 +95,7 @@ public final class SegmentEngine implements Engine {
         cutOff.clear();
         rows = stored;
         clockMillis = position == null ? 0 : position.clockMillis();
-        // In the order of their keys: pools, their counters, then their allocations, then the recent commands.
+        // The scan is in key order: pools, then their counters, then their allocations, then the recent commands.
         stored.scan(EVERYTHING, this::loadRow);
         pools.values().forEach(PoolState::checkLoaded);
     }
@@ -104,12 +116,12 @@ public final class SegmentEngine implements Engine {
                 poolOf(key).sessions().found(CutoffsRow.decode(value));
                 cutOff.add(RowKeys.instance(key));
             }
-            case RowKeys.HISTORY, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // nothing follows from it
+            case RowKeys.HISTORY, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
             case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
             case RowKeys.RECOVERY -> adoption.found(value);
             case RowKeys.RESTORATION -> adoption.restored().found(poolOf(key), value);
-            case RowKeys.BRANCHES -> BranchesRow.decode(value); // nothing to derive from it: the readers want it
-            default -> Invariant.check(false, "row of unknown kind %d in segment %d", RowKeys.kind(key), segment);
+            case RowKeys.BRANCHES -> BranchesRow.decode(value); // only validated; readers use this row
+            default -> Invariant.check(false, "a row has unknown kind %d in segment %d", RowKeys.kind(key), segment);
         }
     }
 
@@ -119,7 +131,7 @@ public final class SegmentEngine implements Engine {
 
     private PoolState poolOf(byte[] key) {
         int instance = RowKeys.instance(key);
-        return Invariant.present(pools.get(instance), "row of the unknown pool instance %d", instance);
+        return Invariant.present(pools.get(instance), "a row refers to unknown pool instance %d", instance);
     }
 
     private void loadUnit(PoolState pool, long unit, UnitRow row) {
@@ -144,7 +156,7 @@ public final class SegmentEngine implements Engine {
         return next == null ? null : next.getValue().belief(0);
     }
 
-    /* --------------- for the validator of the tests --------------- */
+    /* --------------- accessors for tests --------------- */
 
     @Nullable
     PoolState pool(int instance) {
@@ -159,7 +171,7 @@ public final class SegmentEngine implements Engine {
         return recent;
     }
 
-    /* --------------- deciding --------------- */
+    /* --------------- applying commands --------------- */
 
     @Override
     public Applied apply(Batch batch, int incarnation, long seq) {
@@ -205,7 +217,7 @@ public final class SegmentEngine implements Engine {
         return recent.windowMillis(nowMillis);
     }
 
-    /** The work on one batch. */
+    /** The handlers of one batch, and the dispatch of its commands to them. */
     private final class Turn {
         private final BatchTransaction draft;
         private final CommandDeduplicator replays;
@@ -246,7 +258,7 @@ public final class SegmentEngine implements Engine {
         Outcome decide(long commandId, Command proposed) {
             Command command = DedupCommand.unwrap(proposed);
             Command step = SessionCommand.Login.unwrap(command);
-            if (!cutOff.isEmpty()) { // first of all: what is over must not pass for something that its owner has
+            if (!cutOff.isEmpty()) { // first, so that no command sees a released allocation as live
                 for (CommandScope subject : CommandScope.allOf(step)) {
                     releases.settle(subject, pools.get(subject.instance()));
                 }
@@ -314,7 +326,7 @@ public final class SegmentEngine implements Engine {
             }
             return Rejected.because(
                     Reason.INVARIANT_BROKEN,
-                    "%s is not for segment %d",
+                    "Command %s cannot be applied in segment %d.",
                     command.getClass().getSimpleName(),
                     segment);
         }
@@ -348,7 +360,7 @@ public final class SegmentEngine implements Engine {
             if (entry.segment() != segment || contradicts) {
                 return Rejected.because(
                         Reason.INVARIANT_BROKEN,
-                        "pool instance %d of segment %d is another one in segment %d",
+                        "Pool instance %d of segment %d conflicts with the state of segment %d.",
                         entry.instance(),
                         entry.segment(),
                         segment);
@@ -359,7 +371,7 @@ public final class SegmentEngine implements Engine {
             PoolState pool;
             try {
                 pool = new PoolState(entry, false);
-            } catch (IllegalArgumentException e) { // the catalogue checks every pool before
+            } catch (IllegalArgumentException e) { // the catalogue should have rejected this pool
                 return Refusals.invalid("cidr", String.valueOf(e.getMessage()));
             }
             pools.put(entry.instance(), pool);
@@ -377,7 +389,10 @@ public final class SegmentEngine implements Engine {
             return pool.allocated() == 0
                     ? sealing.seal(commandId, pool.instance(), pool)
                     : Rejected.because(
-                            Reason.OVERLOADED, "%d are left in pool %d: ask again", pool.allocated(), pool.instance());
+                            Reason.OVERLOADED,
+                            "%d allocations remain in pool instance %d. Send the command again.",
+                            pool.allocated(),
+                            pool.instance());
         }
 
         private Outcome amend(PoolState pool, PoolEntry next) {
@@ -388,7 +403,7 @@ public final class SegmentEngine implements Engine {
                     && next.spec().terms().policy() != AllocPolicy.LRU;
             try {
                 pool.amend(next);
-            } catch (IllegalArgumentException e) { // the catalogue checks every pool before
+            } catch (IllegalArgumentException e) { // the catalogue should have rejected this pool
                 return Refusals.invalid("cidr", String.valueOf(e.getMessage()));
             }
             keepHistory(next);

@@ -31,7 +31,7 @@ final class SessionTracker {
     private final long leaseMillis;
 
     /**
-     * What the report did.
+     * The effect of a report on the session list.
      *
      * @param previous the session's entry before the report; null if this is its first report
      */

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * What a pool gives up. While it shrinks, the plan withholds everything outside of the part that stays, as if it were
- * excluded: who has something there keeps and renews it, and nobody gets anything new. Lives for one batch.
+ * Applies ShrinkPool, and ends the allocations in units that the catalogue has removed from a pool. While a pool
+ * shrinks, its address plan withholds all units outside the remaining range: their holders keep and renew them, but
+ * none is newly allocated. An instance lives for one batch.
  */
 final class Shrinking {
     private final BatchTransaction draft;
@@ -32,7 +33,7 @@ final class Shrinking {
         this.restored = restored;
     }
 
-    /** How many of the pool's allocations are outside of the part that stays. */
+    /** Counts the pool's allocations outside the remaining range. */
     static long leaving(PoolState pool) {
         List<UnitRange> staying = pool.plan().stayingUnits();
         if (staying.get(0).count() == pool.plan().unitCount()) {
@@ -45,14 +46,14 @@ final class Shrinking {
         return leaving;
     }
 
-    /** How many are in it: what counts for how full the pool is. */
+    /** Counts the allocations inside the remaining range, which determine the pool's utilization. */
     static long staying(PoolState pool) {
         return pool.allocated() - leaving(pool);
     }
 
     /**
-     * Accepted if the rest can be another pool's. From then on this segment does not speak for it: who asks about an address
-     * there is not told that nobody has it.
+     * Completes a shrink if the removed range is empty, so that another pool can use it. From then on the segment is
+     * not authoritative for that range and does not report its addresses as free.
      */
     Outcome decide(ShrinkPool command, @Nullable PoolState pool) {
         if (pool == null) {
@@ -63,14 +64,20 @@ final class Shrinking {
         }
         String id = pool.entry().spec().id();
         if (pool.entry().revision() != command.revision()) {
-            return Rejected.because(Reason.POOL_CHANGED, "pool %s was changed meanwhile", id);
+            return Rejected.because(
+                    Reason.POOL_CHANGED, "Pool %s changed while the request was in flight. Try again.", id);
         }
         if (isFilling(pool, restored)) {
-            return Rejected.because(Reason.SEGMENT_RECOVERING, "pool %s is coming back from a backup", id);
+            return Rejected.because(
+                    Reason.SEGMENT_RECOVERING, "Pool %s is being restored from a backup. Try again shortly.", id);
         }
         long leaving = leaving(pool);
         if (leaving > 0) {
-            return Rejected.because(Reason.POOL_IN_USE, "%d of pool %s are in use in what it gives up", leaving, id);
+            return Rejected.because(
+                    Reason.POOL_IN_USE,
+                    "%d allocations of pool %s are still in the range that the shrink removes.",
+                    leaving,
+                    id);
         }
         PoolEntry shrunk = pool.entry().shrunk();
         boolean changes = !shrunk.equals(pool.entry());
@@ -82,7 +89,9 @@ final class Shrinking {
         return Accepted.of(changes, shrunk);
     }
 
-    /** True if nothing may come back to the unit any more: who looks whether the rest is empty looks once. */
+    /**
+     * Returns true if no allocation may be restored into the unit, because a shrink checks the removed range only once.
+     */
     static boolean isClosed(PoolState pool, long unit, RestoredPools restored) {
         return !pool.plan().stays(unit) && (pool.plan().isGivenUp(unit) || !isFilling(pool, restored));
     }
@@ -93,9 +102,9 @@ final class Shrinking {
     }
 
     /**
-     * The catalogue has taken away what the pool gave up. What is left there of allocations is forgotten in its time;
-     * reservations end. Nobody has anything there, unless the segment was rebuilt from an older copy: it has ended since.
-     * The pool may be shrinking again by now: what leaves only then is its own still.
+     * Cleans up the range that the catalogue has removed from the pool. Reservations end, and former rows expire as
+     * usual. The range has allocations only if the segment was rebuilt from an older replica; these are out of date and
+     * end too. If the pool is shrinking again, the range of that shrink still belongs to it.
      */
     void giveUp(PoolState pool) {
         List<UnitRange> own = pool.plan().ownUnits();
@@ -112,8 +121,8 @@ final class Shrinking {
     }
 
     /**
-     * The catalogue has taken the whole pool away, and the segment forgot that it was empty by then. Ends as many allocations as a
-     * batch has room for.
+     * Ends as many allocations as a batch has room for. The catalogue has deleted the pool, but the segment was rebuilt
+     * from a state in which the pool was not empty yet.
      */
     void giveUpAll(PoolState pool) {
         long rows = Math.min(pool.allocated(), GatewayReleases.ROWS_PER_BATCH);
@@ -122,7 +131,7 @@ final class Shrinking {
         }
     }
 
-    /** Unless it was over already, with its gateway: that release counts what is left of it. */
+    /** Ends an allocation. If a cutoff has ended it already, the cutoff is applied instead, to keep its count right. */
     private void end(UnitChange held) {
         if (!releases.settle(held)) {
             replays.rememberEnd(held, draft.clockMillis());
@@ -130,7 +139,7 @@ final class Shrinking {
         }
     }
 
-    /** A pool that gives what was released longest ago remembers the order for good, but not of what it gave up. */
+    /** Lets the former rows of removed units expire. A pool with policy LRU would otherwise keep them forever. */
     private void forgetOrder(PoolState pool) {
         if (pool.terms().policy() == AllocPolicy.LRU) {
             RoaringBitmap givenUp = new RoaringBitmap();

@@ -6,12 +6,14 @@ import io.nexus.statemachine.model.UnitRange;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Which units of a pool are taken: reserved by the pool's rules or allocated. A summary of the chunks without a free
- * unit makes the search for the next free one cost the same in an empty and in a nearly full pool: at most one chunk
- * of 65,536 units is looked into besides the one it is found in. Single-threaded.
+ * Tracks the taken units of a pool and finds the next free one. Here "reserved" means withheld by the pool's address
+ * plan, and "allocated" means taken for any other reason.
+ *
+ * <p>A summary of the full chunks makes a search cost the same in an empty and in a nearly full pool: it examines at
+ * most two chunks of 65,536 units. Single-threaded.
  */
 final class UnitBitmap {
-    /** What {@link #nextFree} says when there is none. */
+    /** Stands for no unit, for example as the result of {@link #nextFree} in a full pool. */
     static final long NONE = -1;
 
     private static final int CHUNK_BITS = 16;
@@ -25,7 +27,7 @@ final class UnitBitmap {
     private long reserved;
     private long allocated;
 
-    /** Taken is what the pool withholds. */
+    /** Returns a bitmap in which the units that the plan withholds are taken. */
     static UnitBitmap of(AddressPlan plan) {
         UnitBitmap units = new UnitBitmap(plan.unitCount());
         for (UnitRange range : plan.withheld()) {
@@ -34,9 +36,9 @@ final class UnitBitmap {
         return units;
     }
 
-    /** @param units 1 to 2^32, all of them free at first */
+    /** Creates a bitmap of 1 to 2^32 units, all of them free. */
     UnitBitmap(long units) {
-        Invariant.check(units >= 1 && units <= UNITS_MAX, "a pool of %d units", units);
+        Invariant.check(units >= 1 && units <= UNITS_MAX, "a pool cannot have %d units", units);
         this.units = units;
         this.freeInChunk = new int[(int) ((units + CHUNK_UNITS - 1) >>> CHUNK_BITS)];
         for (int chunk = 0; chunk < freeInChunk.length; chunk++) {
@@ -48,7 +50,7 @@ final class UnitBitmap {
         return units;
     }
 
-    /** Units that can be allocated, now or after others are freed. */
+    /** Returns the number of units that are not withheld. */
     long allocatable() {
         return units - reserved;
     }
@@ -65,12 +67,12 @@ final class UnitBitmap {
         return taken.contains((int) inside(unit));
     }
 
-    /** A copy of the taken units from first on, up to end. */
+    /** Copies the taken units from {@code first} to {@code end}, exclusive. */
     RoaringBitmap part(long first, long end) {
         return Belief.part(taken, first, end);
     }
 
-    /** True if the summary of the chunks says what the units from first on, up to end, say. */
+    /** Returns true if the chunk summary agrees with the units from {@code first} to {@code end}, exclusive. */
     boolean isSearchable(long first, long end) {
         boolean fits = true;
         for (long from = first & -CHUNK_UNITS; from < end; from += CHUNK_UNITS) {
@@ -82,10 +84,11 @@ final class UnitBitmap {
         return fits;
     }
 
-    /** Takes free units out for good. */
+    /** Withholds a range of free units permanently. Both ends are inclusive. */
     void reserve(long first, long last) {
-        Invariant.check(inside(first) <= inside(last), "reserved from %d to %d", first, last);
-        Invariant.check(taken.rangeCardinality(first, last + 1) == 0, "%d to %d is taken in part", first, last);
+        Invariant.check(inside(first) <= inside(last), "the range from %d to %d is empty", first, last);
+        Invariant.check(
+                taken.rangeCardinality(first, last + 1) == 0, "the range from %d to %d is partly taken", first, last);
         taken.add(first, last + 1);
         reserved += last - first + 1;
         for (long from = first; from <= last; ) {
@@ -97,15 +100,15 @@ final class UnitBitmap {
 
     /** Allocates a free unit. */
     void set(long unit) {
-        Invariant.check(taken.checkedAdd((int) inside(unit)), "unit %d is taken already", unit);
+        Invariant.check(taken.checkedAdd((int) inside(unit)), "unit %d is already taken", unit);
         allocated++;
         fill(unit, 1);
     }
 
-    /** Frees an allocated unit; the caller knows that it is not a reserved one. */
+    /** Frees an allocated unit. The caller must ensure that the unit is not withheld. */
     void clear(long unit) {
-        Invariant.check(taken.checkedRemove((int) inside(unit)), "unit %d is free already", unit);
-        Invariant.check(allocated > 0, "unit %d freed where none is allocated", unit);
+        Invariant.check(taken.checkedRemove((int) inside(unit)), "unit %d is already free", unit);
+        Invariant.check(allocated > 0, "unit %d is freed, but no unit is allocated", unit);
         allocated--;
         int chunk = (int) (unit >>> CHUNK_BITS);
         if (freeInChunk[chunk]++ == 0) {
@@ -113,14 +116,14 @@ final class UnitBitmap {
         }
     }
 
-    /** The first free unit at or after this one, going on at 0 after the last; {@link #NONE} if all are taken. */
+    /** Returns the first free unit at or after {@code from}, wrapping around, or {@link #NONE} if all are taken. */
     long nextFree(long from) {
         if (free() == 0) {
             return NONE;
         }
         long found = atOrAfter(inside(from));
         long next = found != NONE ? found : atOrAfter(0);
-        Invariant.check(next != NONE && next < units, "%d units are free, but none is found", free());
+        Invariant.check(next != NONE && next < units, "%d units are free, but the search found none", free());
         return next;
     }
 
@@ -131,7 +134,7 @@ final class UnitBitmap {
         int chunk = (int) (from >>> CHUNK_BITS);
         if (freeInChunk[chunk] > 0) {
             long end = Math.min(units, (chunk + 1L) << CHUNK_BITS);
-            // Asked first, because the bitmap's own search would walk through all the full chunks that follow.
+            // This check comes first, because nextAbsentValue would walk through all the full chunks that follow.
             if (taken.rangeCardinality(from, end) < end - from) {
                 return taken.nextAbsentValue((int) from);
             }
@@ -143,14 +146,14 @@ final class UnitBitmap {
     private void fill(long unit, int count) {
         int chunk = (int) (unit >>> CHUNK_BITS);
         freeInChunk[chunk] -= count;
-        Invariant.check(freeInChunk[chunk] >= 0, "chunk %d is over-full", chunk);
+        Invariant.check(freeInChunk[chunk] >= 0, "chunk %d has a negative free count", chunk);
         if (freeInChunk[chunk] == 0) {
             fullChunks.add(chunk);
         }
     }
 
     private long inside(long unit) {
-        Invariant.check(unit >= 0 && unit < units, "unit %d of %d", unit, units);
+        Invariant.check(unit >= 0 && unit < units, "unit %d is outside a pool of %d units", unit, units);
         return unit;
     }
 

@@ -8,7 +8,9 @@ import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.UnitRow;
 import org.jspecify.annotations.Nullable;
 
-/** A unit in a batch: its row before the batch and as it is at this point. Changed by {@link BatchTransaction}. */
+/**
+ * The state of one unit during a batch: its stored row and its current row. Only {@link BatchTransaction} changes it.
+ */
 final class UnitChange {
     private final PoolState pool;
     private final long unit;
@@ -30,12 +32,12 @@ final class UnitChange {
         return unit;
     }
 
-    /** The row as it is stored; null if the unit had none before the batch. */
+    /** Returns the stored row, or null if the unit had none before the batch. */
     byte @Nullable [] before() {
         return before;
     }
 
-    /** Null where the unit is free by now. */
+    /** Returns the current row, or null if the unit is free. */
     @Nullable
     UnitRow now() {
         return now;
@@ -45,19 +47,19 @@ final class UnitChange {
         return now instanceof AllocationRow;
     }
 
-    /** The row of a unit that is allocated. */
+    /** Returns the current row of a unit that must be allocated. */
     AllocationRow row() {
-        Invariant.check(isAllocated(), "unit %d of pool %d is taken by no row", unit, pool.instance());
+        Invariant.check(isAllocated(), "unit %d of pool %d is not allocated", unit, pool.instance());
         return (AllocationRow) Invariant.present(now, "unit %d of pool %d has no row", unit, pool.instance());
     }
 
-    /** What is left of the last allocation; null: nothing, or the unit is allocated. */
+    /** Returns the row that keeps the unit on hold or in quarantine, or null if the unit is free or allocated. */
     @Nullable
     FormerRow former() {
         return now instanceof FormerRow former ? former : null;
     }
 
-    /** @param generation 0: any will do */
+    /** Returns true if the allocation has this generation, or if the argument is 0. */
     boolean isOf(int generation) {
         return generation == 0 || row().causalLength() == generation;
     }
@@ -66,7 +68,7 @@ final class UnitChange {
         now = row;
     }
 
-    /** To be remembered when it ends. */
+    /** Returns the deduplication entry to record when the allocation ends. */
     RecentRow.Ended ended() {
         return new RecentRow.Ended(pool.instance(), unit, row());
     }

@@ -1,7 +1,12 @@
 /**
- * The deterministic core of a segment: decides who gets, keeps and loses which address, and says which rows change. One
- * thread at a time, the group's updater; only {@code due} may be called beside it. No clock, no randomness, no I/O but
- * the rows it is given.
+ * The deterministic core of a segment. {@link io.nexus.statemachine.allocator.SegmentEngine} applies commands, decides
+ * which subscriber holds which address, and returns the changed rows. It uses no clock, no randomness and no I/O other
+ * than the rows that it is given. Only the Raft group's apply thread calls it, except where a method says otherwise.
+ *
+ * <p>A unit is the index of an address or prefix in its pool. A unit is free (it has no row), allocated (it has an
+ * {@code AllocationRow}), or on hold or quarantined (it has a {@code FormerRow}). A hold gives the last holder a right
+ * to return to the unit; a quarantine keeps the unit from other subscribers. A withheld unit is one that the pool never
+ * allocates, such as an excluded address.
  */
 @NullMarked
 package io.nexus.statemachine.allocator;

@@ -4,47 +4,51 @@ import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.IspSpec;
 import java.util.List;
 
-/** What the meta group decides about besides nodes and pools: pool groups, ISP configurations, and who may still name a pool. */
+/**
+ * Meta group commands for pool groups, ISP configurations and the start of a pool's deletion. A group in these names is
+ * a pool group.
+ */
 public sealed interface CatalogueCommand extends Command.Further {
     /**
-     * Says that a request will end a pool, before its segment hears of that: nothing may name the pool from now on. Refused
-     * while something does. Accepted again if the pool is gone already, or the request was given up before this came.
+     * Marks a pool as being deleted before its segment seals it, so that nothing can refer to the pool from now on. The
+     * command is rejected while something refers to the pool. It is also accepted if the pool is already deleted or the
+     * request was cancelled before this command arrived.
      *
-     * @param request any number of its own
+     * @param request a number that identifies the delete request
      */
     record BeginRemoval(int instance, long request) implements CatalogueCommand {}
 
     /**
-     * The request leaves the pool as it is: its segment has not ended it for this one.
+     * Cancels a delete request for which the segment has not sealed the pool.
      *
-     * @param isAlive nor for an earlier one: the segment has said that somebody has something in it
+     * @param isAlive the segment has reported allocations in the pool, so no earlier request has sealed it either
      */
     record GiveUpRemoval(int instance, long request, boolean isAlive) implements CatalogueCommand {}
 
     /**
-     * Enters a pool group into the catalogue; answers its entry. Accepted again with an equal list.
+     * Adds a pool group to the catalogue and returns its entry. A duplicate with an equal list is accepted.
      *
-     * @param pools ids, in the order in which they serve
+     * @param pools the pool ids, in the order in which the group allocates from them
      */
     record CreateGroup(String id, List<String> pools) implements CatalogueCommand {}
 
     /**
-     * Gives a group another list of pools; answers its entry. Accepted again with an equal list.
+     * Replaces the pools of a pool group and returns its entry. A duplicate with an equal list is accepted.
      *
-     * @param revision of the entry that the change was made from; -1: any
+     * @param revision the expected revision of the entry; -1 for any
      */
     record UpdateGroup(int instance, int revision, List<String> pools) implements CatalogueCommand {}
 
-    /** Takes a group out of the catalogue; what its subscribers have they keep. Accepted again if it is gone already. */
+    /** Deletes a pool group. Its subscribers keep their allocations. Also accepted if the group does not exist. */
     record RemoveGroup(int instance) implements CatalogueCommand {}
 
-    /** Reads a group's entry at the head of the log. */
+    /** Reads a pool group's entry through the log, which makes the read linearizable. */
     record FindGroup(String id) implements CatalogueCommand {}
 
     /**
-     * Writes an ISP configuration; answers its entry. Accepted again with an equal one.
+     * Writes an ISP configuration and returns its entry. A duplicate with an equal configuration is accepted.
      *
-     * @param revision of the entry that the change was made from; 0: there must be none; -1: any
+     * @param revision the expected revision of the entry; 0 if none may exist; -1 for any
      */
     record PutIsp(IspSpec spec, int revision) implements CatalogueCommand {
         @Override
@@ -65,12 +69,12 @@ public sealed interface CatalogueCommand extends Command.Further {
     }
 
     /**
-     * Deletes an ISP configuration. Accepted again if it is gone already.
+     * Deletes an ISP configuration. Also accepted if it does not exist.
      *
-     * @param revision only this one; -1: any
+     * @param revision the expected revision of the entry; -1 for any
      */
     record RemoveIsp(String id, int revision) implements CatalogueCommand {}
 
-    /** Reads an ISP configuration at the head of the log. */
+    /** Reads an ISP configuration through the log, which makes the read linearizable. */
     record FindIsp(String id) implements CatalogueCommand {}
 }

@@ -17,7 +17,20 @@ import io.nexus.statemachine.model.SeatMove;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An intent that the log orders. Everything that apply needs is in it: no clock, no randomness, no look outside. */
+/**
+ * A command in a Raft group's log. It contains every input that apply needs, so apply uses no clock, randomness or
+ * external state.
+ *
+ * <p>The commands share these names:
+ *
+ * <ul>
+ *   <li>{@code instance} identifies a pool. A pool that reuses a deleted pool's id gets a new instance.
+ *   <li>{@code owner} is the identity of the subscriber that holds or requests an address.
+ *   <li>A unit is the index of an address or prefix in its pool.
+ *   <li>{@code generation}, or causal length, distinguishes successive allocations of one address.
+ *   <li>{@code gateway} is the id of a BNG, and {@code attachment} gives a subscriber's BNG and circuit.
+ * </ul>
+ */
 public sealed interface Command {
     /**
      * The lowest {@link FeatureLevel} at which a node may propose this command. A released command keeps its encoding
@@ -27,21 +40,28 @@ public sealed interface Command {
         return FeatureLevel.BASE;
     }
 
-    /* --------------- segment groups --------------- */
+    /* --------------- segments --------------- */
 
     /**
-     * Makes a pool instance, or a later revision of it, known to its segment. Accepted again if it is known already, or
-     * a later one is.
+     * Adds a pool instance, or a later revision of it, to its segment. Also accepted if the segment already has this
+     * revision or a later one.
      */
     record OpenPool(PoolEntry pool) implements Command {}
 
-    /** Ends a pool instance that has no allocations; from then on POOL_SEALED. Accepted again if it ended already. */
+    /**
+     * Closes a pool instance that has no allocations. Later commands for it are rejected with POOL_SEALED. Also
+     * accepted if the pool is already sealed.
+     */
     record SealPool(int instance) implements Command {}
 
     /**
-     * @param requested give exactly this one; null: any
-     * @param type null: SESSION if a lease time applies, else PERMANENT
-     * @param ttlSeconds 0: the pool's default
+     * Allocates an address or prefix. If the subscriber already has one in the pool, the command extends and returns
+     * it.
+     *
+     * @param mac the client's MAC address; may be empty
+     * @param requested the only acceptable address or prefix; null for any
+     * @param type the allocation type; null means SESSION if a lease time applies, otherwise PERMANENT
+     * @param ttlSeconds the lease time; 0 for the pool's default
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Allocate(
@@ -53,7 +73,7 @@ public sealed interface Command {
             long ttlSeconds,
             Attachment attachment)
             implements Command {
-        /** From nowhere in particular. */
+        /** Creates the command without an attachment. */
         public Allocate(
                 int instance,
                 Identity owner,
@@ -65,15 +85,19 @@ public sealed interface Command {
         }
     }
 
-    /** Answers what this allocate would be answered now, and changes nothing: {@link Outcome.Foreseen}, or the refusal. */
+    /**
+     * A dry run of an allocation. It changes nothing and returns {@link Outcome.Foreseen} or the rejection.
+     *
+     * @param wish the command to evaluate
+     */
     record Foresee(Allocate wish) implements Command {}
 
     /**
-     * Like an allocate, but what is given ends by itself unless it is confirmed. What the owner has already is answered
-     * unchanged.
+     * Offers an address, as in DHCP. The offer expires unless it is confirmed. If the subscriber already has an
+     * allocation in the pool, the command returns it unchanged.
      *
-     * @param requested offer exactly this one; null: any
-     * @param ttlSeconds how long the offer stands; 0: as the pool says
+     * @param requested the only acceptable address or prefix; null for any
+     * @param ttlSeconds the lifetime of the offer; 0 for the pool's default
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Offer(
@@ -86,12 +110,12 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Makes an offer an allocation; extends one that is confirmed already.
+     * Turns an offer into an allocation, or extends an allocation that is already confirmed.
      *
-     * @param prefix only this one; null: whatever was offered
-     * @param type null: SESSION if a lease time applies, else PERMANENT
-     * @param ttlSeconds 0: the pool's default
-     * @param attachment none: as it was
+     * @param prefix the expected address or prefix; null for any
+     * @param type the allocation type; null means SESSION if a lease time applies, otherwise PERMANENT
+     * @param ttlSeconds the lease time; 0 for the pool's default
+     * @param attachment the new attachment; {@link Attachment#NONE} keeps the current one
      */
     record Confirm(
             int instance,
@@ -108,10 +132,12 @@ public sealed interface Command {
     }
 
     /**
-     * Ends an allocation whose owner found the address in use elsewhere: nobody gets it for the pool's time.
+     * Ends an allocation whose holder found the address in use, and quarantines the address for the pool's decline
+     * time.
      *
-     * @param prefix only this one; null: whatever the owner holds in the pool
-     * @param generation as of a release, and so is the gateway
+     * @param prefix the expected address or prefix; null for any
+     * @param generation as in {@link Release}
+     * @param gateway as in {@link Release}
      */
     record Decline(int instance, Identity owner, @Nullable Prefix prefix, int generation, String gateway)
             implements Command {
@@ -121,10 +147,11 @@ public sealed interface Command {
     }
 
     /**
-     * Extends the lease that the owner has, never shortens it.
+     * Extends the subscriber's lease. It never shortens a lease.
      *
-     * @param generation only if what the owner holds has this causal length; 0: whatever it has
-     * @param attachment none: as it was
+     * @param ttlSeconds the lease time; 0 for the pool's default
+     * @param generation the expected generation; 0 for any
+     * @param attachment the new attachment; {@link Attachment#NONE} keeps the current one
      */
     record Renew(int instance, Identity owner, long ttlSeconds, int generation, Attachment attachment)
             implements Command {
@@ -138,11 +165,12 @@ public sealed interface Command {
     }
 
     /**
-     * Frees what the owner holds in the pool.
+     * Releases the subscriber's allocation in the pool.
      *
-     * @param prefix only this one; null: whatever it is
-     * @param generation only if what the owner holds has this causal length; 0: whatever it has
-     * @param gateway not if it is attached at another one by now, which leaves the generation as it is; empty: wherever
+     * @param prefix the expected address or prefix; null for any
+     * @param generation the expected generation; 0 for any
+     * @param gateway the expected BNG; empty for any. It protects an allocation that has moved to another BNG, which
+     *     does not change its generation.
      */
     record Release(int instance, Identity owner, @Nullable Prefix prefix, int generation, String gateway)
             implements Command {
@@ -156,32 +184,36 @@ public sealed interface Command {
     }
 
     /**
-     * Frees everything in the pool that was given through a gateway before, offers too: a gateway that restarts has no
-     * sessions. Decided at once; where that is much, the rows are changed by {@link FinishRelease} later, and until then
-     * a {@link io.nexus.statemachine.rows.CutoffsRow} says that they do not count.
+     * Releases all allocations and offers of one BNG in the pool, because a BNG that restarts has lost its sessions.
+     * The release is atomic. If it is too large for one batch, {@link FinishRelease} updates the rows later, and a
+     * {@code CutoffsRow} marks them as ended until then.
      *
-     * <p>Of a gateway that restarted at a known time only what was not used since, in parts: each looks at as many units as a
-     * batch has room for, and is answered with {@link Outcome.ReleasedPart}, which names the first unit of the next.
+     * <p>If the time of the restart is known, the command releases only leases that have been idle since then, and runs
+     * in parts. Each part examines as many units as a batch has room for and returns {@link Outcome.ReleasedPart},
+     * which gives the first unit of the next part.
      *
-     * @param gateway as the callers named it
-     * @param idleSinceMillis only leases and offers that were given or renewed last before this time; 0: everything
-     * @param fromUnit of a part its first unit; {@link #UNDIVIDED}: it is none
+     * @param gateway the gateway id that the allocations were made with
+     * @param idleSinceMillis releases only leases and offers last allocated or renewed before this time; 0 for all
+     * @param fromUnit the first unit of this part, or {@link #UNDIVIDED} if the command is not a part
      */
     record ReleaseGateway(int instance, String gateway, long idleSinceMillis, long fromUnit) implements Command {
         public static final long UNDIVIDED = -1;
 
         public ReleaseGateway {
             if (idleSinceMillis == 0 && fromUnit != UNDIVIDED) {
-                throw new IllegalArgumentException("everything is released at once, not from unit " + fromUnit);
+                throw new IllegalArgumentException("A release of all allocations cannot start at unit " + fromUnit);
             }
         }
 
-        /** Everything. */
+        /** Creates a command that releases all allocations of the BNG. */
         public ReleaseGateway(int instance, String gateway) {
             this(instance, gateway, 0, UNDIVIDED);
         }
 
-        /** As older logs have it: looks at all units until a batch's room is used up, and is repeated until it answers 0. */
+        /**
+         * Creates the undivided form that older logs contain. It ends idle leases until the batch is full, and the
+         * caller repeats it until it returns a count of 0.
+         */
         public ReleaseGateway(int instance, String gateway, long idleSinceMillis) {
             this(instance, gateway, idleSinceMillis, UNDIVIDED);
         }
@@ -195,49 +227,55 @@ public sealed interface Command {
         }
     }
 
-    /** Changes some more rows of what {@link ReleaseGateway} ended; proposed by the leader only. */
+    /** Updates more rows of allocations that {@link ReleaseGateway} has ended. Only the leader proposes it. */
     record FinishRelease(int instance) implements Command {}
 
-    /** Frees those of the units whose lease, offer or hold has ended by the state's clock; proposed by the leader only. */
+    /**
+     * Ends the leases, offers and holds of these units if they have expired by the state machine's clock. Only the
+     * leader proposes it.
+     */
     @SuppressWarnings("ArrayRecordComponent")
     record Expire(int instance, long[] units) implements Command {}
 
     /**
-     * Forgets those of the rows of history, of allocations or of reservations, that are older than their pool keeps; proposed
-     * by the leader only. Where one of each ended at the same time it is that of the allocation, unless that is gone.
+     * Deletes these history entries if they are older than the pool's retention period. If an allocation and a
+     * reservation of a unit ended at the same time, the allocation's entry is deleted first. Only the leader proposes
+     * it.
      *
-     * @param ended when each of them ended, by position of its unit
+     * @param ended the end time of each entry, in the order of {@code units}
      */
     @SuppressWarnings("ArrayRecordComponent")
     record ForgetHistory(int instance, long[] units, long[] ended) implements Command {
         public ForgetHistory {
             if (units.length != ended.length) {
-                throw new IllegalArgumentException(units.length + " units, " + ended.length + " times");
+                throw new IllegalArgumentException(
+                        "ForgetHistory has " + units.length + " units but " + ended.length + " end times");
             }
         }
     }
 
     /**
-     * Reserves a unit: nobody but the claimant gets it from then on. Accepted again if it is reserved so already; what
-     * somebody else has cannot be reserved.
+     * Reserves a unit, so that only the claimant can get it. Also accepted if the same reservation exists. The command
+     * is rejected if another subscriber holds the unit.
      */
     record Reserve(int instance, Prefix prefix, Claimant claimant) implements Command {}
 
-    /** Ends a reservation; who holds the unit keeps it. Accepted again if there is none. */
+    /** Ends a reservation. The unit's holder keeps its allocation. Also accepted if no reservation exists. */
     record Unreserve(int instance, Prefix prefix) implements Command {}
 
     /**
-     * The first entry of a group that goes on with a stream whose own group was lost; also the meta group's. What is
-     * decided before it is rejected.
+     * The first entry of a Raft group that disaster recovery creates to replace a lost segment or meta group. Commands
+     * that are applied before it are rejected.
      */
     record BeginIncarnation(Incarnation incarnation) implements Command {}
 
     /**
-     * Settles what becomes of what other copies held when the segment was rebuilt: adopted where it is free, in
-     * quarantine where its owner has something else by now. Nothing where this incarnation is settled already.
+     * Adopts orphans: allocations that other replicas had and the rebuilt segment lacks. An orphan is adopted if its
+     * unit is free, and its unit is quarantined if its holder has another address by now. The command has no effect
+     * once this incarnation's recovery is complete.
      *
-     * @param incarnation of the stream, for which this was found out
-     * @param last nothing more comes: new allocations are made again
+     * @param incarnation the incarnation for which the orphans were collected; 0 outside a recovery
+     * @param last completes the recovery, so that the segment makes new allocations again
      */
     record AdoptOrphans(int incarnation, List<Orphan> orphans, boolean last) implements Command {
         public AdoptOrphans {
@@ -246,23 +284,24 @@ public sealed interface Command {
     }
 
     /**
-     * Ends a pool that the catalogue does not have any more, whoever has something in it: the segment was rebuilt from rows of
-     * before the pool was empty. Refused with OVERLOADED, and to be repeated, while there is more in it than one step can end.
+     * Ends all allocations of a pool that the catalogue has deleted, and seals it. This is needed if the segment was
+     * rebuilt from a state in which the pool was not empty yet. While more allocations remain than one batch can end,
+     * the command is rejected with OVERLOADED and must be repeated.
      */
     record EndPool(int instance) implements Command {}
 
-    /** Moves the state's clock on, on a group with no other traffic. */
+    /** Advances the state machine's clock in a Raft group that has no other traffic. */
     record Tick() implements Command {}
 
     /* --------------- meta group --------------- */
 
-    /** The founding act; accepted again if it is the same cluster. */
+    /** Bootstraps the cluster with its initial topology. A duplicate for the same cluster is accepted. */
     record FoundCluster(ClusterPlan plan) implements Command {}
 
     /**
-     * Enters a pool into the catalogue; answers its entry. Accepted again with an equal spec.
+     * Adds a pool to the catalogue and returns its entry. A duplicate with an equal spec is accepted.
      *
-     * @param nodes ids of those on which a pool with one replica may live; empty: any
+     * @param nodes the ids of the nodes that may host a single-replica pool; empty for any
      */
     record CreatePool(PoolSpec spec, List<String> nodes) implements Command {
         public CreatePool {
@@ -280,10 +319,11 @@ public sealed interface Command {
     }
 
     /**
-     * Changes a pool; answers its entry. Id, space and what is handed out stay. The CIDR may grow; how it shrinks is said by
-     * the extent, and ended by {@link ShrinkPool}. Accepted again with an equal spec.
+     * Updates a pool and returns its entry. The id, the address space and the size of a unit cannot change. The CIDR
+     * may grow. The spec's extent starts a shrink, and {@link ShrinkPool} completes it. A duplicate with an equal spec
+     * is accepted.
      *
-     * @param revision of the entry that the change was made from
+     * @param revision the expected revision of the entry
      */
     record UpdatePool(int instance, int revision, PoolSpec spec) implements Command {
         @Override
@@ -292,20 +332,20 @@ public sealed interface Command {
         }
     }
 
-    /** Reads a pool's entry at the head of the log: the answer of the owner, not of a copy. */
+    /** Reads a pool's entry through the log, which makes the read linearizable. */
     record FindPool(String poolId) implements Command {}
 
-    /** Takes a sealed instance out of the catalogue. Accepted again if it is gone already. */
+    /** Deletes a sealed pool instance from the catalogue. Also accepted if it is already deleted. */
     record RemovePool(int instance) implements Command {}
 
-    /** A segment goes on as a new incarnation, with other members. Accepted again if it does already. */
+    /** Records that a segment continues as a new incarnation with other replicas. A duplicate is accepted. */
     record RecoverSegment(Incarnation incarnation) implements Command {}
 
     /**
-     * Settles a rebuilt catalogue: pools that segments know and it does not, and numbers that were given before.
+     * Completes a rebuilt catalogue with the pools that only the segments know, and with the instance numbers in use.
      *
-     * @param pools of instances that the catalogue has not
-     * @param firstFreeInstance larger than all that were ever given
+     * @param pools the pool instances that the catalogue lacks
+     * @param firstFreeInstance a number above every instance that was ever assigned
      */
     record AdoptPools(List<PoolEntry> pools, int firstFreeInstance) implements Command {
         public AdoptPools {
@@ -313,25 +353,25 @@ public sealed interface Command {
         }
     }
 
-    /** Gives the seats of a node that lost its disk to the new node at its address. */
+    /** Transfers the replica assignments of a node that lost its disk to the new node at the same address. */
     record ReplaceNode(String oldNodeId, NodeEntry node) implements Command {}
 
-    /* --------------- meta group: who belongs to the cluster, and whose seats move --------------- */
+    /* --------------- meta group: membership and replica moves --------------- */
 
-    /** What {@code io.nexus.statemachine.catalogue.RosterRules} decides. */
+    /** Commands that change the cluster's membership (the roster), its replica assignments or its feature level. */
     sealed interface RosterCommand extends Command {}
 
-    /** Makes a token good for one join. Accepted again with an equal hash. */
+    /** Registers a join token, which admits one node. A duplicate with an equal hash is accepted. */
     record IssueToken(String hash, long expiresMillis) implements RosterCommand {}
 
-    /** Takes a node into the roster and uses the token up. Accepted again for the same node. */
+    /** Adds a node to the membership and consumes its join token. A duplicate for the same node is accepted. */
     record AdmitNode(NodeEntry node, String tokenHash) implements RosterCommand {}
 
     /**
-     * Decides about a node. Accepted again where it is so already.
+     * Sets a node's membership state (its standing). Also accepted if the node is already in that state.
      *
-     * @param expected only if this is its standing now; null: whatever it is
-     * @param wanted null: take it off the roster, once it departs and nothing of it is left
+     * @param expected the expected state; null for any
+     * @param wanted the new state; null removes a departing node that has no replicas left
      */
     record MarkNode(
             String nodeId,
@@ -339,23 +379,23 @@ public sealed interface Command {
             @Nullable NodeStanding wanted) implements RosterCommand {}
 
     /**
-     * Begins the move of a seat. Accepted again while the same move is under way.
+     * Starts to move a voting replica of a segment. A duplicate is accepted while the same move is in flight.
      *
-     * @param planVersion only if this is the plan: what was weighed is still so
-     * @param from empty: the group grows
-     * @param to empty: the group shrinks
+     * @param planVersion the expected topology version, on which the decision to move was based
+     * @param from the node that gives up the replica; empty adds a replica
+     * @param to the node that gets the replica; empty removes a replica
      */
     record BeginMove(long planVersion, int segment, String from, String to) implements RosterCommand {}
 
     /**
-     * A phase of a move is over: the next one begins, or the move ends. Accepted without effect if the move is past
-     * the phase.
+     * Completes one phase of a replica move, which starts the next phase or ends the move. Accepted without effect if
+     * the move is past that phase.
      *
-     * @param giveUp end the move as if it had never been; only while the group has not taken the new member in
+     * @param giveUp cancels the move; allowed only before the Raft group has added the new replica
      */
     record AdvanceMove(long moveId, SeatMove.Phase done, boolean giveUp) implements RosterCommand {}
 
-    /** Makes a member the preferred owner of its segment. Accepted again if it is. */
+    /** Makes a voting replica the preferred leader of its segment. Also accepted if it already is. */
     record PreferOwner(long planVersion, int segment, String nodeId) implements RosterCommand {}
 
     /**
@@ -383,6 +423,9 @@ public sealed interface Command {
         }
     }
 
-    /** Commands that have a file of their own: {@link CatalogueCommand}, {@link SeatCommand}, {@link ShrinkPool}. */
+    /**
+     * The supertype of the commands that are declared in other files, such as {@link CatalogueCommand},
+     * {@link SeatCommand} and {@link ShrinkPool}.
+     */
     non-sealed interface Further extends Command {}
 }

@@ -16,14 +16,16 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The domain's answer to one command: a value, decided by apply and the same on every member. */
+/** The result of one command. Apply computes it deterministically, so it is the same on every replica. */
 public sealed interface Outcome {
 
     /**
-     * @param changed false where the command found its effect in place already
-     * @param allocations what was given, renewed or freed
-     * @param pool for pool commands
-     * @param count how many allocations ended, where they are too many to be listed
+     * The command succeeded.
+     *
+     * @param changed false if its effect was already in place
+     * @param allocations the allocations that it created, renewed or ended
+     * @param pool the pool's entry for a pool command, otherwise null
+     * @param count the number of ended allocations, for commands that end too many to list
      */
     record Accepted(
             boolean changed,
@@ -41,7 +43,7 @@ public sealed interface Outcome {
             this(changed, allocations, pool, 0);
         }
 
-        /** So many allocations ended. */
+        /** Returns the outcome of a command that ended {@code count} allocations. */
         public static Accepted counted(long count) {
             return new Accepted(count > 0, List.of(), null, count);
         }
@@ -56,17 +58,19 @@ public sealed interface Outcome {
     }
 
     /**
-     * What somebody would be given now.
+     * The result of the dry run {@link Command.Foresee}.
      *
-     * @param prefix the next request may get another one, if others come before it
+     * @param prospect the reason why this address would be selected
+     * @param prefix the address or prefix that would be allocated now; a real request may get another if other requests
+     *     come first
      */
     record Foreseen(Prospect prospect, Prefix prefix) implements Outcome {}
 
     /**
-     * For a part of a gateway's release.
+     * The result of one part of a BNG release.
      *
-     * @param count how many allocations ended
-     * @param nextUnit where the next part begins; 0: this was the last
+     * @param count the number of allocations that ended
+     * @param nextUnit the first unit of the next part; 0 if this was the last part
      */
     record ReleasedPart(long count, long nextUnit) implements Outcome {}
 
@@ -119,16 +123,17 @@ public sealed interface Outcome {
         }
     }
 
-    /** For group commands. */
+    /** A pool group command succeeded. */
     record GroupAccepted(boolean changed, GroupEntry group) implements Outcome {}
 
-    /** For ISP commands. */
+    /** An ISP configuration command succeeded. */
     record IspAccepted(boolean changed, IspEntry isp) implements Outcome {}
 
     /**
-     * For commands that enter rows of a backup.
+     * The result of a command that restores a pool from a backup.
      *
-     * @param leftOut of the rows of this command
+     * @param restoration the progress of the pool's restore
+     * @param leftOut the rows of this command that were not restored
      */
     record Restored(Restoration restoration, List<LeftOut> leftOut) implements Outcome {
         public Restored {
@@ -136,10 +141,21 @@ public sealed interface Outcome {
         }
     }
 
-    /** @param field name of the request's field that the reason is about, as the API spells it; null if none */
+    /**
+     * The command was rejected.
+     *
+     * <p>The message is replicated state: from feature level 1 on, a receipt stores the rejection of a
+     * {@link DedupCommand.Once} together with its text. Once a release has written a message at that level, changing
+     * its wording would make the replicas of two versions store different rows. New wording then needs a new feature
+     * level.
+     *
+     * @param reason the error code for programs
+     * @param field the API's name for the request field at fault, or null
+     * @param detail the message for users, which the API passes on unchanged
+     */
     record Rejected(Reason reason, @Nullable String field, String detail) implements Outcome {
         public static Rejected because(Reason reason, String format, Object... args) {
-            return new Rejected(reason, null, String.format(Locale.ROOT, format, args)); // the same on every member
+            return new Rejected(reason, null, String.format(Locale.ROOT, format, args)); // the same on every replica
         }
     }
 }

@@ -3,16 +3,18 @@ package io.nexus.statemachine.command;
 import io.nexus.statemachine.command.Command.AdoptPools;
 
 /**
- * A part of an {@link AdoptPools} that is too large for one command. Counts with the last page, as if it had been one. Accepted
- * again while the catalogue has it; refused with SEGMENT_RECOVERING if another recovery has begun to tell of pools meanwhile.
+ * One page of an {@link AdoptPools} that is too large for one command. The pages take effect together when the last one
+ * is applied. A duplicate is accepted while the catalogue still has the page. A page is rejected with
+ * SEGMENT_RECOVERING if another recovery has started to send pages meanwhile.
  *
- * @param recovery different for each that begins to tell
- * @param page from 1 on, each after the one before
+ * @param recovery a number that identifies the recovery attempt
+ * @param page the page number, starting at 1; pages must arrive in order
+ * @param pages the total number of pages
  */
 public record PoolsPage(long recovery, int page, int pages, AdoptPools part) implements Command.Further {
     public PoolsPage {
         if (page < 1 || page > pages) {
-            throw new IllegalArgumentException("page " + page + " of " + pages);
+            throw new IllegalArgumentException("Page " + page + " is outside the range 1 to " + pages);
         }
     }
 }

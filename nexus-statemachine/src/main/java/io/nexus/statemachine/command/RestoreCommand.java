@@ -8,36 +8,39 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Restoration;
 import java.util.List;
 
-/** What brings a backup back. Each command may be decided again; what is newer than the backup is never changed. */
+/** Commands that restore a backup. Each can safely be applied again, and none changes data newer than the backup. */
 public sealed interface RestoreCommand extends Command.Further {
 
     /* --------------- the pool's segment --------------- */
 
-    /** Answered with {@link Outcome.Restored}. */
+    /** Restore commands for a pool's segment. They return {@link Outcome.Restored}. */
     sealed interface OfSegment extends RestoreCommand {}
 
     /**
-     * A pool is about to come back. An instance that the segment does not know is opened, and gives nothing new until
-     * {@link RestoreRows} says that it serves. Answers how far it has come.
+     * Starts the restore of a pool and returns its progress. If the segment does not know the instance, it opens the
+     * pool, which makes no new allocations until {@link RestoreRows} sets its stage to SERVING.
      *
-     * @param pool as it is here
-     * @param ended the pool was gone when the backup was made: only its history comes back
-     * @param floor of causal lengths in the backup
-     * @param cursor where the next free unit was sought
-     * @param crossed the threshold that counted as crossed
-     * @param historyFromMillis what ended before may be missing in the backup though the pool kept it; 0: nothing is
+     * @param pool the pool's entry in this cluster
+     * @param ended the pool was deleted before the backup was taken, so only its history is restored
+     * @param backup the id of the backup
+     * @param floor the pool's generation floor in the backup
+     * @param cursor the unit at which the search for a free unit continues
+     * @param crossed the utilization threshold that the pool had crossed
+     * @param historyFromMillis the backup may lack history that ended before this time although the pool kept it; 0 if
+     *     the history is complete
      */
     record BeginRestore(
             PoolEntry pool, boolean ended, long backup, int floor, long cursor, int crossed, long historyFromMillis)
             implements OfSegment {}
 
     /**
-     * Enters rows of a pool where nothing newer contradicts them.
+     * Restores rows of a pool, except those that newer data contradicts.
      *
-     * @param first how many rows of the pool come before these
-     * @param next how many there are with them: more, if some cannot be said in terms of the pool as it is here
-     * @param rows ALLOCATION, RESERVATION and HISTORY rows, with keys of the instance here
-     * @param then the stage after them
+     * @param first the number of the pool's rows in earlier commands
+     * @param next the number of rows up to and including this command; it also counts rows that were left out because
+     *     they do not fit the pool in this cluster
+     * @param rows ALLOCATION, RESERVATION and history rows, keyed by the pool's instance in this cluster
+     * @param then the pool's stage after these rows
      */
     record RestoreRows(int instance, long backup, long first, long next, List<RowChange> rows, Restoration.Stage then)
             implements OfSegment {
@@ -56,9 +59,9 @@ public sealed interface RestoreCommand extends Command.Further {
         public int requiredFeatureLevel() {
             for (RowChange row : rows) {
                 byte[] key = row.key();
-byte[] value = row.value();
-boolean isAllocation = key.length == ALLOCATION_KEY_BYTES && key[0] == ALLOCATION_KEY_KIND;
-if (isAllocation && value != null && value.length > 0 && value[0] >= ROW_VERSION_WITH_SESSIONS) {
+                byte[] value = row.value();
+                boolean isAllocation = key.length == ALLOCATION_KEY_BYTES && key[0] == ALLOCATION_KEY_KIND;
+                if (isAllocation && value != null && value.length > 0 && value[0] >= ROW_VERSION_WITH_SESSIONS) {
                     return FeatureLevel.LEVEL_1;
                 }
             }
@@ -68,17 +71,17 @@ if (isAllocation && value != null && value.length > 0 && value[0] >= ROW_VERSION
 
     /* --------------- the catalogue --------------- */
 
-    /** What the meta group decides. */
+    /** Restore commands for the meta group. */
     sealed interface OfCatalogue extends RestoreCommand {}
 
     /**
-     * Enters a pool of a backup, with a number and a segment here, and answers its entry. If a pool of its id exists,
-     * that one.
+     * Adds a pool of a backup to the catalogue, assigns its instance and segment, and returns its entry. If a pool with
+     * the same id exists, the command returns that pool.
      *
-     * @param origin the cluster that the backup is of, as a number
-     * @param pool its entry there
-     * @param ended it was gone when the backup was made, and never enters the catalogue
-     * @param nodes on which a pool with one replica may come to live, as for {@link Command.CreatePool}
+     * @param origin a number that identifies the cluster that the backup was taken from
+     * @param pool the pool's entry in that cluster
+     * @param ended the pool was deleted before the backup was taken, so it is not listed in the catalogue
+     * @param nodes the nodes that may host a single-replica pool, as in {@link Command.CreatePool}
      */
     record PlacePool(long origin, PoolEntry pool, boolean ended, List<String> nodes) implements OfCatalogue {
         public PlacePool {
@@ -91,10 +94,13 @@ if (isAllocation && value != null && value.length > 0 && value[0] >= ROW_VERSION
         }
     }
 
-    /** Enters a group with its home and revision. Accepted again with an equal list of pools. */
+    /** Restores a pool group with its home segment and revision. A duplicate with an equal pool list is accepted. */
     record RestoreGroup(GroupEntry group) implements OfCatalogue {}
 
-    /** Enters an ISP configuration with its revision, if none was as high yet. Accepted again with an equal one. */
+    /**
+     * Restores an ISP configuration with its revision, unless that revision has been reached before. A duplicate with
+     * an equal configuration is accepted.
+     */
     record RestoreIsp(IspEntry isp) implements OfCatalogue {
         @Override
         public int requiredFeatureLevel() {
@@ -103,9 +109,10 @@ if (isAllocation && value != null && value.length > 0 && value[0] >= ROW_VERSION
     }
 
     /**
-     * Remembers that the records of a backup are back. Accepted as unchanged if they were before.
+     * Marks the subscriber, session and device records of a backup as restored. The outcome is unchanged if they were
+     * marked before.
      *
-     * @param complete false: only asks
+     * @param complete false only queries the mark
      */
     record NoteRecords(long backup, boolean complete) implements OfCatalogue {}
 }

@@ -9,14 +9,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes sure that an owner has one seat in a pool group, though the pools of a group lie in several segments. The
- * log of the group's home says where each owner sits: in one of the home's own pools, or by a claim in one elsewhere.
+ * Commands that give a subscriber at most one binding in a pool group whose pools lie in several segments. A seat in
+ * these names is such a binding, and {@code owner} is the subscriber.
+ *
+ * <p>The log of the group's home segment decides each binding. A binding is either an allocation in one of the home
+ * segment's own pools, or a claim that the home segment stores for an allocation in another segment.
  */
 public sealed interface SeatCommand extends Command.Further {
     /**
-     * A group as whoever sent the command knows it.
+     * The sender's view of a pool group.
      *
-     * @param locals instances of those of its pools that are in the segment to which the command goes
+     * @param group the pool group's instance
+     * @param revision the revision that the sender knows; an outdated one is rejected with POOL_CHANGED
+     * @param locals the instances of the group's pools in the segment that receives the command
      */
     record GroupView(int group, int revision, List<Integer> locals) {
         public GroupView {
@@ -25,10 +30,9 @@ public sealed interface SeatCommand extends Command.Further {
     }
 
     /**
-     * At the group's home: answers the seat that the owner has, in a pool of the home or claimed in another segment,
-     * or else gives it one in the target.
+     * Returns the subscriber's binding, or allocates from the target pool if it has none. The home segment applies it.
      *
-     * @param target instance of a pool of the home; 0: give nothing that the owner had no right to before
+     * @param target a pool instance of the home segment; 0 allocates only a unit that the subscriber may return to
      */
     @SuppressWarnings("ArrayRecordComponent")
     record TakeSeat(
@@ -44,12 +48,12 @@ public sealed interface SeatCommand extends Command.Further {
             implements SeatCommand {}
 
     /**
-     * At the group's home: what the owner holds in another segment becomes its seat, if its seat is still the expected
-     * one. Answers the seat that the owner has then.
+     * Makes an allocation in another segment the subscriber's binding, if the current claim is the expected one, and
+     * returns the resulting binding. The home segment applies it.
      *
-     * @param expected the claim that was there; null: none
-     * @param next null: none; if nothing is expected either, the seat is only told
-     * @param remembers the same command, late, is told the same seat or that it has ended
+     * @param expected the expected claim; null for none
+     * @param next the new claim; null for none. If both are null, the command only reads the binding.
+     * @param remembers records the command id, so that a late duplicate gets the same binding or learns that it ended
      */
     record ClaimSeat(
             GroupView group,
@@ -58,7 +62,7 @@ public sealed interface SeatCommand extends Command.Further {
             @Nullable Allocation next,
             boolean remembers) implements SeatCommand {}
 
-    /** One holding of an address, for ever: a generation of it never comes back. */
+    /** Identifies one allocation permanently, because an address never has the same generation twice. */
     record Holding(int instance, Prefix prefix, int generation) {
         public static Holding of(Allocation allocation) {
             return new Holding(allocation.instance(), allocation.prefix(), allocation.causalLength());
@@ -66,11 +70,13 @@ public sealed interface SeatCommand extends Command.Further {
     }
 
     /**
-     * At the pool of a claimed seat: confirms and extends exactly this holding.
+     * Confirms and extends exactly the claimed allocation. The segment of the claimed pool applies it.
      *
-     * @param generation 0: none
-     * @param mayReturn if that has ended, what the owner may come back to is offered to it, to be claimed anew
-     * @param returnId names that offer; used once, because nobody was answered with it before it is claimed
+     * @param generation the claimed generation; 0 for none
+     * @param mayReturn if that allocation has ended, offers the unit that the subscriber may return to, which the
+     *     caller must claim again
+     * @param returnId the command id of that offer; it is used only once, because no client receives the offer before
+     *     it is claimed
      */
     @SuppressWarnings("ArrayRecordComponent")
     record KeepSeat(
@@ -86,9 +92,11 @@ public sealed interface SeatCommand extends Command.Further {
             Attachment attachment)
             implements SeatCommand {}
 
-    /** At a pool: ends an offer that did not become a seat, and only while it is an offer. */
+    /**
+     * Withdraws an offer that did not become a binding. A confirmed allocation stays. The pool's segment applies it.
+     */
     record LeaveSeat(int instance, Identity owner, int generation) implements SeatCommand {}
 
-    /** At the home of a group that is gone, or for a seat that is gone: the claim is forgotten if it is this one. */
+    /** Deletes the expected claim after its allocation or its pool group has ended. The home segment applies it. */
     record ForgetClaim(int group, Identity owner, Holding expected) implements SeatCommand {}
 }

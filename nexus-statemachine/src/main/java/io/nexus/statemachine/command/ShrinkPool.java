@@ -1,10 +1,16 @@
 package io.nexus.statemachine.command;
 
 /**
- * Ends the shrinking of a pool. Asked twice, in this order: of the pool's segment, which accepts it if nobody has anything
- * outside of the part that stays, and has done with the rest unless it hears of a later revision that has it; then of the
- * meta group, which makes that part the pool's CIDR and answers the entry. Both refuse another revision with POOL_CHANGED.
+ * Completes the shrink of a pool. The caller proposes it twice, in this order:
  *
- * @param revision of the entry that says what the pool shrinks to
+ * <ul>
+ *   <li>The pool's segment accepts it if no allocation lies outside the remaining range. The segment then stops serving
+ *       the removed range, unless a later revision of the pool includes it again.
+ *   <li>The meta group makes the remaining range the pool's CIDR and returns the entry.
+ * </ul>
+ *
+ * <p>Both reject any other revision with POOL_CHANGED.
+ *
+ * @param revision the pool revision that defines the remaining range
  */
 public record ShrinkPool(int instance, int revision) implements Command.Further {}

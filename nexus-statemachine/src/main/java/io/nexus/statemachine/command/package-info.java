@@ -1,4 +1,4 @@
-/** What can be asked of a group's state machine, and what it answers. Immutable: any thread may use them. */
+/** The commands that a Raft group's state machine applies, and their outcomes. All are immutable and thread-safe. */
 @NullMarked
 package io.nexus.statemachine.command;
 

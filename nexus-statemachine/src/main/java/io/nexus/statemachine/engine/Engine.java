@@ -9,26 +9,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group's log drives. Deterministic: two engines that loaded equal rows and applied equal batches give equal
- * outcomes and updates. Single-threaded.
+ * The state machine that a Raft group's log drives. It is deterministic: two engines that load equal rows and apply
+ * equal batches return equal outcomes and updates. It is single-threaded unless a method says otherwise.
  */
 public interface Engine {
-    /** Rebuilds the state derived from rows (bitmaps, counters). Called before the first apply and after an install. */
+    /**
+     * Rebuilds the state that is derived from the rows, such as bitmaps and counters. The caller invokes this before
+     * the first batch and after it installs a snapshot.
+     *
+     * @param position the position of the rows in the change feed; null for an empty store
+     */
     void load(Rows rows, @Nullable Position position);
 
     /**
-     * Decides one batch. Reads rows as they were loaded and committed since; the caller commits the updates before the
-     * next call. A broken invariant throws and the caller stops the group: the derived state may be unusable then.
+     * Applies one batch. The engine reads the loaded rows and everything committed since, so the caller must commit the
+     * updates before the next call. A broken invariant throws an exception; the caller must then stop the Raft group,
+     * because the derived state may be inconsistent.
      *
-     * @param seq of the step that the batch becomes if it changes anything
+     * @param incarnation the segment's epoch, which disaster recovery raises
+     * @param seq the sequence number that the batch's change set gets if the batch changes anything
      */
     Applied apply(Batch batch, int incarnation, long seq);
 
     /**
-     * What the owner should propose by itself at this time: leases that have ended. Thread-safe and cheap, unlike the
-     * rest; may name work that is already under way, because apply checks again.
+     * Returns the maintenance commands that the leader should propose at this time, such as the expiry of leases.
+     * Thread-safe and cheap. The result may repeat work that is in flight, because apply checks each command again.
      *
-     * @param limit at most so many leases
+     * @param limit the maximum number of units to expire
      */
     default List<Command> due(long nowMillis, int limit) {
         return List.of();
@@ -43,8 +50,9 @@ public interface Engine {
     }
 
     /**
-     * A copy of what is held in memory of the next units: of this pool from this unit on, or else of the next pool; null
-     * after the last. Between two batches, on whatever thread; less than a millisecond.
+     * Returns a snapshot of the in-memory state of the next range of units: that of this pool from {@code unit} on, or
+     * else the first range of the next pool. Returns null after the last pool. Any thread may call this between two
+     * batches; it takes less than a millisecond.
      */
     default @Nullable Belief belief(int instance, long unit) {
         return null;

@@ -1,6 +1,6 @@
 /**
- * The contract of a group's deterministic core, and the view of rows it works on. Called by one thread at a time;
- * no clock, no randomness, no I/O but the rows it is given.
+ * The interface of a Raft group's deterministic state machine. One thread at a time calls an engine. An engine uses no
+ * clock, no randomness and no I/O other than the rows that it is given.
  */
 @NullMarked
 package io.nexus.statemachine.engine;
