@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Allocates an address that accounting shows in use although it has no lease. Lives for one batch. */
-record AddressReclaimer(BatchTransaction draft, AllocateHandler grants) {
+record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHandler) {
     /** An address that is in use must not wait for anyone else, so its use ends a hold or a quarantine. */
     private static final Set<Reason> OVERRIDDEN =
             Set.of(Reason.ADDRESS_HELD, Reason.ADDRESS_QUARANTINED, Reason.ADDRESS_DECLINED);
@@ -23,7 +23,7 @@ record AddressReclaimer(BatchTransaction draft, AllocateHandler grants) {
 
     /** Returns null if the unit has a lease now. */
     @Nullable
-    Rejected reclaim(long commandId, UnitChange unit, SessionReport report, long leaseSeconds) {
+    Rejected reclaim(long commandId, UnitState unit, SessionReport report, long leaseSeconds) {
         PoolState pool = unit.pool();
         Command.Allocate allocate = new Command.Allocate(
                 pool.instance(),
@@ -35,33 +35,34 @@ record AddressReclaimer(BatchTransaction draft, AllocateHandler grants) {
                 report.attachment());
         FormerRow former = unit.former();
         if (former != null
-                && grants.foresee(allocate, pool) instanceof Rejected rejected
+                && allocateHandler.dryRun(allocate, pool) instanceof Rejected rejected
                 && OVERRIDDEN.contains(rejected.reason())) {
-            draft.become(unit, former, null);
+            transaction.setFormer(unit, former, null);
         }
         // One report may name several units, and each lease needs a command id of its own.
-        Outcome outcome = grants.allocate(Long.rotateLeft(commandId, Integer.SIZE) + unit.unit(), allocate, pool);
+        Outcome outcome =
+                allocateHandler.allocate(Long.rotateLeft(commandId, Integer.SIZE) + unit.unit(), allocate, pool);
         if (outcome instanceof Rejected rejected) {
             return rejected;
         }
-        return draft.at(pool, unit.unit()).isAllocated()
+        return transaction.unit(pool, unit.unit()).isAllocated()
                 ? null
                 : Rejected.because(Reason.NO_SUCH_ALLOCATION, "the lease that this report took has ended since");
     }
 
     /** The last holder if the report may be its own; otherwise the first identity of the user name without a lease. */
-    private Identity identity(UnitChange unit, SessionReport report) {
+    private Identity identity(UnitState unit, SessionReport report) {
         FormerRow former = unit.former();
         if (former != null
                 && former.owner().duid().length == 0
                 && (former.kind().isForItsOwner() || !report.subscriber().isEmpty())
                 && ReportMatcher.areRelated(former.owner().subscriber(), report.subscriber())
-                && draft.find(unit.pool(), former.owner()) == null) {
+                && transaction.find(unit.pool(), former.owner()) == null) {
             return former.owner();
         }
         String name = report.subscriber().isEmpty() ? "session:" + report.sessionId() : report.subscriber();
         Identity identity = Identity.of(name);
-        for (int probe = 0; draft.find(unit.pool(), identity) != null; probe++) {
+        for (int probe = 0; transaction.find(unit.pool(), identity) != null; probe++) {
             identity = report.line().identity(name, report.bng(), probe);
         }
         return identity;

@@ -14,90 +14,90 @@ import org.jspecify.annotations.Nullable;
  */
 final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
-    static final int OVER_MAX = 8;
+    static final int EXPIRED_CANDIDATES_MAX = 8;
 
-    private final BatchTransaction draft;
+    private final BatchTransaction transaction;
 
-    AddressSelector(BatchTransaction draft) {
-        this.draft = draft;
+    AddressSelector(BatchTransaction transaction) {
+        this.transaction = transaction;
     }
 
     /** The result of a selection. */
-    sealed interface Verdict {}
+    sealed interface Selection {}
 
-    record Given(Prospect prospect, long unit) implements Verdict {}
+    record Selected(Prospect prospect, long unit) implements Selection {}
 
     /**
      * No unit was selected.
      *
      * @param isFull the reason is that the pool has no unit that it may allocate
      */
-    record Refused(Rejected why, boolean isFull) implements Verdict {}
+    record NotSelected(Rejected rejection, boolean isFull) implements Selection {}
 
     /**
      * The input of a selection.
      *
-     * @param held the subscriber's allocation in the pool, or the unit that it may return to; null if neither exists
-     * @param wanted the requested unit, or {@link UnitBitmap#NONE} for any
+     * @param unitState the subscriber's allocation in the pool, or the unit that it may return to; null if neither exists
+     * @param requestedUnit the requested unit, or {@link UnitBitmap#NONE} for any
      * @param seed the seed for policy RANDOM
      */
     @SuppressWarnings("ArrayRecordComponent")
-    record Asker(Identity owner, byte[] mac, @Nullable UnitChange held, long wanted, long seed) {}
+    record Request(Identity holder, byte[] mac, @Nullable UnitState unitState, long requestedUnit, long seed) {}
 
-    Verdict decide(PoolState pool, Asker asker) {
-        UnitChange held = asker.held;
-        boolean holds = held != null && held.isAllocated();
-        boolean isOwn = holds && held != null && held.unit() == asker.wanted;
-        if (asker.wanted != UnitBitmap.NONE && !isOwn && pool.plan().isWithheld(asker.wanted)) {
-            return refused(Refusals.withheld(pool, pool.plan().prefix(asker.wanted)));
+    Selection select(PoolState pool, Request request) {
+        UnitState unitState = request.unitState;
+        boolean holds = unitState != null && unitState.isAllocated();
+        boolean isOwn = holds && unitState != null && unitState.unit() == request.requestedUnit;
+        if (request.requestedUnit != UnitBitmap.NONE && !isOwn && pool.plan().isWithheld(request.requestedUnit)) {
+            return notSelected(Rejections.withheld(pool, pool.plan().prefix(request.requestedUnit)));
         }
-        if (holds && held != null) {
-            return isOwn || asker.wanted == UnitBitmap.NONE
-                    ? new Given(Prospect.HELD_ALREADY, held.unit())
-                    : refused(Refusals.holdsAnother(held));
+        if (holds && unitState != null) {
+            return isOwn || request.requestedUnit == UnitBitmap.NONE
+                    ? new Selected(Prospect.HELD_ALREADY, unitState.unit())
+                    : notSelected(Rejections.holdsAnother(unitState));
         }
         if (pool.terms().draining()) {
-            return refused(Refusals.draining(pool));
+            return notSelected(Rejections.draining(pool));
         }
         int limit = pool.terms().subscriberLimit();
-        if (limit > 0 && draft.count(pool, asker.owner.subscriber()) >= limit) {
-            return refused(Refusals.limit(pool, asker.owner));
+        if (limit > 0 && transaction.count(pool, request.holder.subscriber()) >= limit) {
+            return notSelected(Rejections.subscriberLimit(pool, request.holder));
         }
-        Verdict verdict = choose(pool, asker);
-        return verdict instanceof Refused || pool.hasCausalLengthLeft() ? verdict : full(pool, 0);
+        Selection selection = choose(pool, request);
+        return selection instanceof NotSelected || pool.hasCausalLengthLeft() ? selection : poolFull(pool, 0);
     }
 
-    private Verdict choose(PoolState pool, Asker asker) {
-        long reserved = pool.reservedFor(asker.owner, asker.mac);
-        long first = hasOtherClient(pool, reserved, asker.owner) ? UnitBitmap.NONE : reserved;
-        long unit = asker.wanted == UnitBitmap.NONE ? first : asker.wanted;
+    private Selection choose(PoolState pool, Request request) {
+        long reserved = pool.reservedFor(request.holder, request.mac);
+        long preferred = hasOtherClient(pool, reserved, request.holder) ? UnitBitmap.NONE : reserved;
+        long unit = request.requestedUnit == UnitBitmap.NONE ? preferred : request.requestedUnit;
         if (unit == UnitBitmap.NONE) {
-            return any(pool, asker);
+            return selectAny(pool, request);
         }
-        Rejected refusal = refusal(pool, unit, asker.owner, asker.mac);
-        if (refusal != null) {
-            boolean onlyRests = asker.wanted == UnitBitmap.NONE && refusal.reason() != Reason.ADDRESS_TAKEN;
-            return onlyRests ? any(pool, asker) : refused(refusal);
+        Rejected rejection = rejection(pool, unit, request.holder, request.mac);
+        if (rejection != null) {
+            boolean isOnHold = request.requestedUnit == UnitBitmap.NONE && rejection.reason() != Reason.ADDRESS_TAKEN;
+            return isOnHold ? selectAny(pool, request) : notSelected(rejection);
         }
-        boolean isReturn = asker.held != null && asker.held.unit() == unit;
-        Prospect known = isReturn ? Prospect.RETURNED : Prospect.REQUESTED;
-        return new Given(unit == reserved ? Prospect.RESERVED : known, unit);
+        boolean isReturn = request.unitState != null && request.unitState.unit() == unit;
+        Prospect prospect = isReturn ? Prospect.RETURNED : Prospect.REQUESTED;
+        return new Selected(unit == reserved ? Prospect.RESERVED : prospect, unit);
     }
 
     /**
      * Returns true if the unit is reserved for the subscriber and another of its DHCPv6 clients uses it. The requesting
      * client then gets an ordinary unit.
      */
-    private boolean hasOtherClient(PoolState pool, long reserved, Identity owner) {
-        UnitChange held = reserved == UnitBitmap.NONE ? null : draft.at(pool, reserved);
-        return held != null
-                && held.isAllocated()
-                && !isOver(held)
-                && held.row().owner().subscriber().equals(owner.subscriber());
+    private boolean hasOtherClient(PoolState pool, long reserved, Identity holder) {
+        UnitState unitState = reserved == UnitBitmap.NONE ? null : transaction.unit(pool, reserved);
+        return unitState != null
+                && unitState.isAllocated()
+                && !isExpired(unitState)
+                && unitState.row().owner().subscriber().equals(holder.subscriber());
     }
 
-    private static Refused refused(Rejected why) {
-        return new Refused(why, false);
+    private static NotSelected notSelected(Rejected rejection) {
+        return new NotSelected(rejection, false);
     }
 
     /**
@@ -105,105 +105,112 @@ final class AddressSelector {
      *
      * @param waitMillis the time until a held or quarantined unit becomes available; 0 if unknown
      */
-    private static Refused full(PoolState pool, long waitMillis) {
-        return new Refused(
-                pool.sessions().isCutOff() ? Refusals.beingReleased(pool) : Refusals.exhausted(pool, waitMillis), true);
+    private static NotSelected poolFull(PoolState pool, long waitMillis) {
+        return new NotSelected(
+                pool.gatewayIds().hasCutoffs()
+                        ? Rejections.beingReleased(pool)
+                        : Rejections.exhausted(pool, waitMillis),
+                true);
     }
 
     /**
      * Selects a unit for a request that names none. The order of preference is the subscriber's previous unit, the next
      * free unit by policy, a unit whose hold may be overridden or has ended, and an expired lease.
      */
-    private Verdict any(PoolState pool, Asker asker) {
-        UnitChange known = asker.held;
-        if (known != null && !pool.plan().isWithheld(known.unit())) {
-            return new Given(Prospect.RETURNED, known.unit());
+    private Selection selectAny(PoolState pool, Request request) {
+        UnitState previous = request.unitState;
+        if (previous != null && !pool.plan().isWithheld(previous.unit())) {
+            return new Selected(Prospect.RETURNED, previous.unit());
         }
-        long next = pool.nextFree(asker.seed);
+        long next = pool.nextFree(request.seed);
         if (next != UnitBitmap.NONE) {
-            return new Given(Prospect.NEXT_FREE, next);
+            return new Selected(Prospect.NEXT_FREE, next);
         }
-        FormerRow yielding = left(pool, pool.leftovers().firstYielding());
-        if (yielding != null && yielding.restedAtMillis() <= draft.clockMillis()) {
-            return new Given(Prospect.YIELDED, pool.leftovers().firstYielding());
+        FormerRow yielding = formerRow(pool, pool.holds().firstYielding());
+        if (yielding != null && yielding.restedAtMillis() <= transaction.clockMillis()) {
+            return new Selected(Prospect.YIELDED, pool.holds().firstYielding());
         }
-        FormerRow kept = left(pool, pool.leftovers().firstKept());
-        if (kept != null && kept.freeAtMillis() <= draft.clockMillis()) {
-            return new Given(Prospect.YIELDED, pool.leftovers().firstKept());
+        FormerRow kept = formerRow(pool, pool.holds().firstKept());
+        if (kept != null && kept.freeAtMillis() <= transaction.clockMillis()) {
+            return new Selected(Prospect.YIELDED, pool.holds().firstKept());
         }
-        long over = over(pool, asker.owner);
-        if (over != UnitBitmap.NONE) {
-            return new Given(Prospect.YIELDED, over);
+        long expiredUnit = firstExpired(pool, request.holder);
+        if (expiredUnit != UnitBitmap.NONE) {
+            return new Selected(Prospect.YIELDED, expiredUnit);
         }
-        long first = Math.min(
+        long availableAtMillis = Math.min(
                 yielding == null ? Long.MAX_VALUE : yielding.restedAtMillis(),
                 kept == null ? Long.MAX_VALUE : kept.freeAtMillis());
-        return full(pool, first == Long.MAX_VALUE ? 0 : first - draft.clockMillis());
+        return poolFull(pool, availableAtMillis == Long.MAX_VALUE ? 0 : availableAtMillis - transaction.clockMillis());
     }
 
     /** Returns one of the earliest expired leases whose unit would be available to the subscriber if it ended now. */
-    private long over(PoolState pool, Identity owner) {
-        for (UnitChange lease : draft.over(pool, OVER_MAX)) {
+    private long firstExpired(PoolState pool, Identity holder) {
+        for (UnitState lease : transaction.expiredLeases(pool, EXPIRED_CANDIDATES_MAX)) {
             long unit = lease.unit();
-            boolean isOnlyOver = pool.sessions().of(lease.row()) == null; // false if a BNG release ended it
-            boolean isForAll =
-                    !pool.plan().isWithheld(unit) && pool.reservations().at(unit) == null;
-            FormerRow left = Remains.released(lease, draft.clockMillis(), draft);
-            if (isOnlyOver && isForAll && refusal(pool, unit, left, owner) == null) {
+            boolean isOnlyExpired = pool.gatewayIds().cutoffOf(lease.row()) == null; // false if a BNG release ended it
+            boolean isUnrestricted =
+                    !pool.plan().isWithheld(unit) && pool.reservations().claimantOf(unit) == null;
+            FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
+            if (isOnlyExpired && isUnrestricted && rejection(pool, unit, former, holder) == null) {
                 return unit;
             }
         }
         return UnitBitmap.NONE;
     }
 
-    private @Nullable FormerRow left(PoolState pool, long unit) {
-        return unit == UnitBitmap.NONE ? null : draft.at(pool, unit).former();
+    private @Nullable FormerRow formerRow(PoolState pool, long unit) {
+        return unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit).former();
     }
 
     /** Returns why the subscriber may not have this unit, or null. The unit is in the pool and is not withheld. */
-    private @Nullable Rejected refusal(PoolState pool, long unit, Identity owner, byte[] mac) {
-        Claimant claimant = pool.reservations().at(unit);
-        if (claimant != null && !claimant.is(owner, mac)) {
-            return Refusals.reserved(pool, unit);
+    private @Nullable Rejected rejection(PoolState pool, long unit, Identity holder, byte[] mac) {
+        Claimant claimant = pool.reservations().claimantOf(unit);
+        if (claimant != null && !claimant.is(holder, mac)) {
+            return Rejections.reserved(pool, unit);
         }
-        UnitChange held = draft.at(pool, unit);
-        if (!held.isAllocated()) {
-            return refusal(pool, unit, held.former(), owner);
+        UnitState unitState = transaction.unit(pool, unit);
+        if (!unitState.isAllocated()) {
+            return rejection(pool, unit, unitState.former(), holder);
         }
-        return isOver(held)
-                ? refusal(pool, unit, Remains.released(held, draft.clockMillis(), draft), owner)
-                : Refusals.taken(pool, unit);
+        return isExpired(unitState)
+                ? rejection(pool, unit, Remains.released(unitState, transaction.clockMillis(), transaction), holder)
+                : Rejections.taken(pool, unit);
     }
 
     /**
      * Returns true if the lease has expired. Its holder was given the deadline rounded up to a whole second, so no
      * other subscriber may get the address before that second.
      */
-    private boolean isOver(UnitChange held) {
-        long clockMillis = draft.clockMillis();
-        return held.row().endedBy(clockMillis - clockMillis % ExpiryIndex.BUCKET_MILLIS);
+    private boolean isExpired(UnitState unitState) {
+        long clockMillis = transaction.clockMillis();
+        return unitState.row().endedBy(clockMillis - clockMillis % ExpiryIndex.BUCKET_MILLIS);
     }
 
     /**
      * Checks the hold and quarantine of a unit.
      *
-     * @param left the row that the last allocation left behind, or null
+     * @param former the row that the last allocation left behind, or null
      */
-    private @Nullable Rejected refusal(PoolState pool, long unit, @Nullable FormerRow left, Identity owner) {
-        long now = draft.clockMillis();
-        if (left == null || left.freeAtMillis() <= now) {
+    private @Nullable Rejected rejection(PoolState pool, long unit, @Nullable FormerRow former, Identity holder) {
+        long now = transaction.clockMillis();
+        if (former == null || former.freeAtMillis() <= now) {
             return null;
         }
-        return switch (left.kind()) {
-            case DECLINED -> Refusals.declined(pool, unit);
-            case RESTING -> Refusals.quarantined(pool, unit);
+        return switch (former.kind()) {
+            case DECLINED -> Rejections.declined(pool, unit);
+            case RESTING -> Rejections.quarantined(pool, unit);
             case YIELDING ->
-                left.owner().equals(owner) || left.restedAtMillis() <= now ? null : Refusals.quarantined(pool, unit);
+                former.owner().equals(holder) || former.restedAtMillis() <= now
+                        ? null
+                        : Rejections.quarantined(pool, unit);
             case KEPT -> {
-                if (left.owner().equals(owner)) {
+                if (former.owner().equals(holder)) {
                     yield null;
                 }
-                yield left.heldUntilMillis() <= now ? Refusals.quarantined(pool, unit) : Refusals.held(pool, unit);
+                yield former.heldUntilMillis() <= now
+                        ? Rejections.quarantined(pool, unit)
+                        : Rejections.onHold(pool, unit);
             }
         };
     }

@@ -22,35 +22,35 @@ import org.jspecify.annotations.Nullable;
  * subscriber uses the address: Confirm, Allocate or Renew. An instance lives for one batch.
  */
 final class AllocateHandler {
-    private final BatchTransaction draft;
-    private final CommandDeduplicator replays;
-    private final GatewayReleases releases;
-    private final Renewals renewals;
-    private final ReleaseHandler endings;
-    private final AddressSelector choice;
+    private final BatchTransaction transaction;
+    private final CommandDeduplicator deduplicator;
+    private final BngReleaseHandler bngReleases;
+    private final RenewHandler renewHandler;
+    private final ReleaseHandler releaseHandler;
+    private final AddressSelector selector;
 
     AllocateHandler(
-            BatchTransaction draft,
-            CommandDeduplicator replays,
-            GatewayReleases releases,
-            Renewals renewals,
-            ReleaseHandler endings) {
-        this.draft = draft;
-        this.replays = replays;
-        this.releases = releases;
-        this.renewals = renewals;
-        this.endings = endings;
-        this.choice = new AddressSelector(draft);
+            BatchTransaction transaction,
+            CommandDeduplicator deduplicator,
+            BngReleaseHandler bngReleases,
+            RenewHandler renewHandler,
+            ReleaseHandler releaseHandler) {
+        this.transaction = transaction;
+        this.deduplicator = deduplicator;
+        this.bngReleases = bngReleases;
+        this.renewHandler = renewHandler;
+        this.releaseHandler = releaseHandler;
+        this.selector = new AddressSelector(transaction);
     }
 
     /** The common fields of an Allocate or Offer command, with its lease time resolved. */
     @SuppressWarnings("ArrayRecordComponent")
-    private record Wish(
+    private record Request(
             int instance,
-            Identity owner,
+            Identity holder,
             byte[] mac,
             @Nullable Prefix requested,
-            LeaseTerms terms,
+            RequestedLease terms,
             boolean isOffer,
             Attachment attachment) {}
 
@@ -58,35 +58,35 @@ final class AllocateHandler {
 
     Outcome allocate(long commandId, Allocate command, @Nullable PoolState pool) {
         return pool == null
-                ? Refusals.unknownPool(command.instance())
-                : give(commandId, wish(command, pool), ttlProblem(command, pool), pool);
+                ? Rejections.unknownPool(command.instance())
+                : apply(commandId, toRequest(command, pool), ttlProblem(command, pool), pool);
     }
 
-    private static Wish wish(Allocate command, PoolState pool) {
+    private static Request toRequest(Allocate command, PoolState pool) {
         long ttl = ttlProblem(command, pool) == null ? command.ttlSeconds() : 0;
-        return new Wish(
+        return new Request(
                 command.instance(),
                 command.owner(),
                 command.mac(),
                 command.requested(),
-                LeaseTerms.of(command.type(), ttl, poolTtl(pool)),
+                RequestedLease.of(command.type(), ttl, poolTtl(pool)),
                 false,
                 command.attachment());
     }
 
     private static @Nullable String ttlProblem(Allocate command, PoolState pool) {
-        return LeaseTerms.problem(command.type(), command.ttlSeconds(), poolTtl(pool));
+        return RequestedLease.validate(command.type(), command.ttlSeconds(), poolTtl(pool));
     }
 
     Outcome offer(long commandId, Offer command, @Nullable PoolState pool) {
         if (pool == null) {
-            return Refusals.unknownPool(command.instance());
+            return Rejections.unknownPool(command.instance());
         }
         String problem = command.ttlSeconds() < 0 ? "must not be negative, but is " + command.ttlSeconds() : null;
-        LeaseTerms terms = LeaseTerms.ofOffer(command.ttlSeconds(), pool.terms());
-        return give(
+        RequestedLease terms = RequestedLease.ofOffer(command.ttlSeconds(), pool.terms());
+        return apply(
                 commandId,
-                new Wish(
+                new Request(
                         command.instance(),
                         command.owner(),
                         command.mac(),
@@ -103,177 +103,184 @@ final class AllocateHandler {
      *
      * @param ttlProblem the error in the lease time, or null if it is valid
      */
-    private Outcome give(long commandId, Wish wish, @Nullable String ttlProblem, PoolState pool) {
-        RecentRow.Entry known = replays.find(commandId);
-        if (known != null) {
-            return again(commandId, known, wish, pool);
+    private Outcome apply(long commandId, Request request, @Nullable String ttlProblem, PoolState pool) {
+        RecentRow.Entry recorded = deduplicator.find(commandId);
+        if (recorded != null) {
+            return replay(commandId, recorded, request, pool);
         }
         if (pool.isSealed()) {
-            return Refusals.sealed(pool);
+            return Rejections.sealed(pool);
         }
-        UnitChange held = draft.ofOwner(pool, wish.owner);
-        if (held != null && held.isAllocated() && held.row().commandId() == commandId) {
-            return answered(held, wish); // a duplicate is not validated again: the pool may have changed
+        UnitState unitState = transaction.findIncludingHold(pool, request.holder);
+        if (unitState != null && unitState.isAllocated() && unitState.row().commandId() == commandId) {
+            return replayLive(unitState, request); // a duplicate is not validated again: the pool may have changed
         }
-        Rejected invalid = problem(wish, ttlProblem, pool);
-        return invalid != null ? invalid : fresh(commandId, wish, held, pool);
+        Rejected invalid = validate(request, ttlProblem, pool);
+        return invalid != null ? invalid : allocateNew(commandId, request, unitState, pool);
     }
 
-    private static Outcome answered(UnitChange held, Wish wish) {
-        long wanted = unit(wish, held.pool());
-        return wanted != UnitBitmap.NONE && wanted != held.unit()
-                ? Refusals.idReused("an allocation of another address")
-                : Accepted.of(true, held.allocation());
+    private static Outcome replayLive(UnitState unitState, Request request) {
+        long requestedUnit = requestedUnit(request, unitState.pool());
+        return requestedUnit != UnitBitmap.NONE && requestedUnit != unitState.unit()
+                ? Rejections.idReused("an allocation of another address")
+                : Accepted.of(true, unitState.allocation());
     }
 
-    private Outcome fresh(long commandId, Wish wish, @Nullable UnitChange held, PoolState pool) {
-        AddressSelector.Asker asker = asker(wish, held, pool, commandId);
-        AddressSelector.Verdict verdict = choice.decide(pool, asker);
-        if (verdict instanceof AddressSelector.Refused refused && refused.isFull() && releases.goOn(pool)) {
+    private Outcome allocateNew(long commandId, Request request, @Nullable UnitState unitState, PoolState pool) {
+        AddressSelector.Request selectorRequest = toSelectorRequest(request, unitState, pool, commandId);
+        AddressSelector.Selection selection = selector.select(pool, selectorRequest);
+        if (selection instanceof AddressSelector.NotSelected notSelected
+                && notSelected.isFull()
+                && bngReleases.continueCutoffs(pool)) {
             // Units of a released BNG become available as their rows are updated. A full pool updates them early.
-            verdict = choice.decide(pool, asker);
+            selection = selector.select(pool, selectorRequest);
         }
-        if (verdict instanceof AddressSelector.Refused refused) {
-            return refused.why();
+        if (selection instanceof AddressSelector.NotSelected notSelected) {
+            return notSelected.rejection();
         }
-        AddressSelector.Given given = (AddressSelector.Given) verdict;
-        if (held != null && held.isAllocated()) {
-            return repeat(commandId, held, wish);
+        AddressSelector.Selected selected = (AddressSelector.Selected) selection;
+        if (unitState != null && unitState.isAllocated()) {
+            return extendExisting(commandId, unitState, request);
         }
-        FormerRow left = held == null || held.unit() != given.unit() ? null : held.former();
-        if (held != null && left == null) {
-            draft.abandon(held);
+        FormerRow former = unitState == null || unitState.unit() != selected.unit() ? null : unitState.former();
+        if (unitState != null && former == null) {
+            transaction.dropRightToReturn(unitState);
         }
-        UnitChange over = draft.at(pool, given.unit());
-        if (over.isAllocated()) {
-            endings.expire(over); // the selector chose an expired lease
+        UnitState target = transaction.unit(pool, selected.unit());
+        if (target.isAllocated()) {
+            releaseHandler.expire(target); // the selector chose an expired lease
         }
-        AllocationRow row = row(commandId, wish, pool.nextCausalLength(), wish.isOffer ? offered(left) : Stage.ACTIVE);
-        boolean inTurn = given.prospect() == Prospect.NEXT_FREE;
-        return Accepted.of(true, draft.give(pool, given.unit(), row, inTurn).allocation());
+        AllocationRow row = newRow(
+                commandId, request, pool.nextCausalLength(), request.isOffer ? offerStage(former) : Stage.ACTIVE);
+        boolean advancesCursor = selected.prospect() == Prospect.NEXT_FREE;
+        return Accepted.of(
+                true,
+                transaction.allocate(pool, selected.unit(), row, advancesCursor).allocation());
     }
 
     /** Returns the outcome that the command would have as a new request, without changing anything. */
-    Outcome foresee(Allocate command, @Nullable PoolState pool) {
+    Outcome dryRun(Allocate command, @Nullable PoolState pool) {
         if (pool == null || pool.isSealed()) {
-            return pool == null ? Refusals.unknownPool(command.instance()) : Refusals.sealed(pool);
+            return pool == null ? Rejections.unknownPool(command.instance()) : Rejections.sealed(pool);
         }
-        Wish wish = wish(command, pool);
-        Rejected invalid = problem(wish, ttlProblem(command, pool), pool);
+        Request request = toRequest(command, pool);
+        Rejected invalid = validate(request, ttlProblem(command, pool), pool);
         if (invalid != null) {
             return invalid;
         }
-        AddressSelector.Verdict verdict = choice.decide(pool, asker(wish, draft.ofOwner(pool, wish.owner), pool, 0));
-        return verdict instanceof AddressSelector.Given given
-                ? new Outcome.Foreseen(given.prospect(), pool.plan().prefix(given.unit()))
-                : ((AddressSelector.Refused) verdict).why();
+        AddressSelector.Selection selection = selector.select(
+                pool, toSelectorRequest(request, transaction.findIncludingHold(pool, request.holder), pool, 0));
+        return selection instanceof AddressSelector.Selected selected
+                ? new Outcome.Foreseen(selected.prospect(), pool.plan().prefix(selected.unit()))
+                : ((AddressSelector.NotSelected) selection).rejection();
     }
 
-    private static AddressSelector.Asker asker(Wish wish, @Nullable UnitChange held, PoolState pool, long seed) {
-        return new AddressSelector.Asker(wish.owner, wish.mac, held, unit(wish, pool), seed);
+    private static AddressSelector.Request toSelectorRequest(
+            Request request, @Nullable UnitState unitState, PoolState pool, long seed) {
+        return new AddressSelector.Request(request.holder, request.mac, unitState, requestedUnit(request, pool), seed);
     }
 
     /** Returns the unit of the requested address, or {@link UnitBitmap#NONE} if the request names none. */
-    private static long unit(Wish wish, PoolState pool) {
-        return wish.requested == null
+    private static long requestedUnit(Request request, PoolState pool) {
+        return request.requested == null
                 ? UnitBitmap.NONE
-                : pool.plan().unit(wish.requested).orElse(UnitBitmap.NONE);
+                : pool.plan().unit(request.requested).orElse(UnitBitmap.NONE);
     }
 
-    private static @Nullable Rejected problem(Wish wish, @Nullable String ttlProblem, PoolState pool) {
+    private static @Nullable Rejected validate(Request request, @Nullable String ttlProblem, PoolState pool) {
         if (ttlProblem != null) {
-            return Refusals.invalid("ttl_seconds", ttlProblem);
+            return Rejections.invalid("ttl_seconds", ttlProblem);
         }
-        Rejected owner = Refusals.ofOwner(wish.owner, wish.mac, wish.attachment);
-        if (owner != null || wish.requested == null) {
-            return owner;
+        Rejected invalidHolder = Rejections.validateHolder(request.holder, request.mac, request.attachment);
+        if (invalidHolder != null || request.requested == null) {
+            return invalidHolder;
         }
-        return pool.plan().unit(wish.requested).isEmpty() ? Refusals.notOfPool(pool, wish.requested) : null;
+        return pool.plan().unit(request.requested).isEmpty() ? Rejections.notInPool(pool, request.requested) : null;
     }
 
     /**
      * Returns the stage of a new offer.
      *
-     * @param left the unit's former row if the unit is offered to its last holder, otherwise null
+     * @param former the unit's former row if the unit is offered to its last holder, otherwise null
      */
-    private static Stage offered(@Nullable FormerRow left) {
-        if (left == null) {
+    private static Stage offerStage(@Nullable FormerRow former) {
+        if (former == null) {
             return Stage.OFFERED;
         }
-        return left.kind() == FormerRow.Kind.KEPT ? Stage.OFFERED_KEPT : Stage.OFFERED_AGAIN;
+        return former.kind() == FormerRow.Kind.KEPT ? Stage.OFFERED_KEPT : Stage.OFFERED_AGAIN;
     }
 
-    private AllocationRow row(long commandId, Wish wish, int causalLength, Stage stage) {
-        long now = draft.clockMillis();
+    private AllocationRow newRow(long commandId, Request request, int causalLength, Stage stage) {
+        long now = transaction.clockMillis();
         return new AllocationRow(
-                wish.terms.type(),
+                request.terms.type(),
                 causalLength,
-                draft.incarnation(),
-                draft.seq(),
+                transaction.incarnation(),
+                transaction.seq(),
                 commandId,
-                wish.owner,
-                wish.mac,
+                request.holder,
+                request.mac,
                 now,
                 now,
-                wish.terms.deadlineMillis(now),
+                request.terms.deadlineMillis(now),
                 stage,
-                wish.attachment);
+                request.attachment);
     }
 
     /** Handles a new request from a subscriber that already holds the unit. */
-    private Outcome repeat(long commandId, UnitChange held, Wish wish) {
-        if (!wish.isOffer) {
-            renewals.extend(held, wish.terms, Stage.ACTIVE, wish.attachment);
-        } else if (held.row().stage().isOffer()) {
-            renewals.extend(held, wish.terms, held.row().stage(), wish.attachment);
+    private Outcome extendExisting(long commandId, UnitState unitState, Request request) {
+        if (!request.isOffer) {
+            renewHandler.extend(unitState, request.terms, Stage.ACTIVE, request.attachment);
+        } else if (unitState.row().stage().isOffer()) {
+            renewHandler.extend(unitState, request.terms, unitState.row().stage(), request.attachment);
         }
-        replays.remember(new RecentRow.Repeated(commandId, held.row().commandId()));
-        return Accepted.of(false, held.allocation());
+        deduplicator.remember(new RecentRow.Repeated(commandId, unitState.row().commandId()));
+        return Accepted.of(false, unitState.allocation());
     }
 
     /* --------------- duplicate command ids --------------- */
 
     /** Handles a duplicate whose id is recorded: its allocation has ended, or existed before its first attempt. */
-    private Outcome again(long commandId, RecentRow.Entry known, Wish command, PoolState pool) {
-        if (known instanceof RecentRow.Repeated repeated) {
-            return againRepeated(repeated, command, pool);
+    private Outcome replay(long commandId, RecentRow.Entry recorded, Request command, PoolState pool) {
+        if (recorded instanceof RecentRow.Repeated repeated) {
+            return replayRepeated(repeated, command, pool);
         }
-        RecentRow.Ended ended = endedOf(known, commandId);
-        return ended == null ? Refusals.idReused("a release") : answer(true, ended, command, pool);
+        RecentRow.Ended ended = endedOf(recorded, commandId);
+        return ended == null ? Rejections.idReused("a release") : replayEnded(true, ended, command, pool);
     }
 
-    private Outcome againRepeated(RecentRow.Repeated known, Wish command, PoolState pool) {
-        UnitChange held = draft.find(pool, command.owner());
-        if (held != null && held.row().commandId() == known.firstCommandId()) {
-            return Accepted.of(false, held.allocation());
+    private Outcome replayRepeated(RecentRow.Repeated recorded, Request command, PoolState pool) {
+        UnitState unitState = transaction.find(pool, command.holder());
+        if (unitState != null && unitState.row().commandId() == recorded.firstCommandId()) {
+            return Accepted.of(false, unitState.allocation());
         }
-        RecentRow.Entry first = replays.find(known.firstCommandId());
-        RecentRow.Ended ended = first == null ? null : endedOf(first, known.firstCommandId());
+        RecentRow.Entry first = deduplicator.find(recorded.firstCommandId());
+        RecentRow.Ended ended = first == null ? null : endedOf(first, recorded.firstCommandId());
         // Only a lease that expired can be forgotten before the last request that repeated it.
         return ended == null
                 ? Rejected.because(
                         Reason.NO_SUCH_ALLOCATION, "The allocation that this request returned earlier has ended.")
-                : answer(false, ended, command, pool);
+                : replayEnded(false, ended, command, pool);
     }
 
     /** Returns the ended allocation that the command created, or null if the entry describes another command. */
-    static RecentRow.@Nullable Ended endedOf(RecentRow.Entry known, long commandId) {
+    static RecentRow.@Nullable Ended endedOf(RecentRow.Entry recorded, long commandId) {
         RecentRow.Ended ended = null;
-        if (known instanceof RecentRow.Released released) {
+        if (recorded instanceof RecentRow.Released released) {
             ended = released.ended();
-        } else if (known instanceof RecentRow.Expired expired) {
+        } else if (recorded instanceof RecentRow.Expired expired) {
             ended = expired.ended();
         }
         return ended != null && ended.row().commandId() == commandId ? ended : null;
     }
 
-    private static Outcome answer(boolean changed, RecentRow.Ended ended, Wish command, PoolState pool) {
-        if (ended.instance() != command.instance() || !ended.row().owner().equals(command.owner())) {
-            return Refusals.idReused("another allocation");
+    private static Outcome replayEnded(boolean changed, RecentRow.Ended ended, Request command, PoolState pool) {
+        if (ended.instance() != command.instance() || !ended.row().owner().equals(command.holder())) {
+            return Rejections.idReused("another allocation");
         }
         Allocation first = ended.row().toAllocation(pool.entry(), ended.unit());
         boolean isSame = command.requested() == null || command.requested().equals(first.prefix());
-        return isSame ? Accepted.of(changed, first) : Refusals.idReused("an allocation of another address");
+        return isSame ? Accepted.of(changed, first) : Rejections.idReused("an allocation of another address");
     }
 
     static long poolTtl(PoolState pool) {

@@ -35,11 +35,12 @@ final class BatchTransaction implements AutoCloseable {
     private final int incarnation;
     private final long seq;
 
-    private final Map<Long, UnitChange> changed = new HashMap<>(); // by instance and unit; never iterated
-    private final List<UnitChange> changedInOrder = new ArrayList<>();
-    private final Map<Long, List<UnitChange>> changedByOwner = new HashMap<>(); // by subscriber hash; never iterated
+    private final Map<Long, UnitState> changed = new HashMap<>(); // by instance and unit; never iterated
+    private final List<UnitState> changedInOrder = new ArrayList<>();
+    private final Map<Long, List<UnitState>> changedBySubscriber =
+            new HashMap<>(); // by subscriber hash; never iterated
     private final PoolUpdates pools;
-    private final HistoryNotes history;
+    private final HistoryUpdates history;
 
     BatchTransaction(Rows rows, ExpiryIndex expiry, long clockMillis, int incarnation, long seq) {
         this.rows = rows;
@@ -49,7 +50,7 @@ final class BatchTransaction implements AutoCloseable {
         this.incarnation = incarnation;
         this.seq = seq;
         this.pools = new PoolUpdates(rows);
-        this.history = new HistoryNotes(rows, clockMillis);
+        this.history = new HistoryUpdates(rows, clockMillis);
     }
 
     /** Returns the state machine's clock, which is constant during a batch. */
@@ -69,36 +70,36 @@ final class BatchTransaction implements AutoCloseable {
 
     /** Returns the identity's allocation in the pool, or null. */
     @Nullable
-    UnitChange find(PoolState pool, Identity owner) {
-        UnitChange known = ofOwner(pool, owner);
-        return known != null && known.isAllocated() ? known : null;
+    UnitState find(PoolState pool, Identity holder) {
+        UnitState unitState = findIncludingHold(pool, holder);
+        return unitState != null && unitState.isAllocated() ? unitState : null;
     }
 
     /** Returns the identity's allocation in the pool or the unit that it may return to, or null. */
     @Nullable
-    UnitChange ofOwner(PoolState pool, Identity owner) {
-        long hash = SubscriberHash.of(owner.subscriber());
-        for (UnitChange held : changedByOwner.getOrDefault(hash, List.of())) {
-            if (held.pool() == pool && isOf(held.now(), owner)) {
-                return held;
+    UnitState findIncludingHold(PoolState pool, Identity holder) {
+        long hash = SubscriberHash.of(holder.subscriber());
+        for (UnitState unitState : changedBySubscriber.getOrDefault(hash, List.of())) {
+            if (unitState.pool() == pool && belongsTo(unitState.currentRow(), holder)) {
+                return unitState;
             }
         }
-        return findStored(pool, owner, hash);
+        return findStored(pool, holder, hash);
     }
 
-    private static boolean isOf(@Nullable UnitRow row, Identity owner) {
-        boolean leads = row instanceof AllocationRow
+    private static boolean belongsTo(@Nullable UnitRow row, Identity holder) {
+        boolean isIndexed = row instanceof AllocationRow
                 || (row instanceof FormerRow former && former.kind().isForItsOwner());
-        return leads && row != null && row.owner().equals(owner);
+        return isIndexed && row != null && row.owner().equals(holder);
     }
 
-    private @Nullable UnitChange findStored(PoolState pool, Identity owner, long hash) {
-        List<UnitChange> found = new ArrayList<>(1);
+    private @Nullable UnitState findStored(PoolState pool, Identity holder, long hash) {
+        List<UnitState> found = new ArrayList<>(1);
         holders.holdings(hash, (key, value) -> {
             // If the batch changed a unit and it still belongs to the identity, the caller has found it already.
             if (RowKeys.instance(key) == pool.instance() && !changed.containsKey(id(pool, RowKeys.unit(key)))) {
                 UnitRow row = UnitRow.decode(value);
-                if (row.owner().equals(owner)) {
+                if (row.owner().equals(holder)) {
                     found.add(stored(pool, RowKeys.unit(key), value.clone(), row));
                 }
             }
@@ -111,9 +112,9 @@ final class BatchTransaction implements AutoCloseable {
     int count(PoolState pool, String subscriber) {
         long hash = SubscriberHash.of(subscriber);
         int[] count = {0};
-        for (UnitChange held : changedByOwner.getOrDefault(hash, List.of())) {
-            UnitRow now = held.now();
-            boolean counts = held.pool() == pool && now instanceof AllocationRow;
+        for (UnitState unitState : changedBySubscriber.getOrDefault(hash, List.of())) {
+            UnitRow now = unitState.currentRow();
+            boolean counts = unitState.pool() == pool && now instanceof AllocationRow;
             count[0] += counts && now != null && now.owner().subscriber().equals(subscriber) ? 1 : 0;
         }
         holders.holdings(hash, (key, value) -> {
@@ -127,33 +128,33 @@ final class BatchTransaction implements AutoCloseable {
     }
 
     /** The subscriber's allocations and rights to return in the pool, under any DUID and IAID, in order of their units. */
-    List<UnitChange> rowsOf(PoolState pool, String subscriber) {
+    List<UnitState> rowsOf(PoolState pool, String subscriber) {
         long hash = SubscriberHash.of(subscriber);
-        List<UnitChange> found = new ArrayList<>(changedByOwner.getOrDefault(hash, List.of()));
+        List<UnitState> found = new ArrayList<>(changedBySubscriber.getOrDefault(hash, List.of()));
         holders.holdings(hash, (key, value) -> {
             if (RowKeys.instance(key) == pool.instance() && !changed.containsKey(id(pool, RowKeys.unit(key)))) {
                 found.add(stored(pool, RowKeys.unit(key), value.clone(), UnitRow.decode(value)));
             }
         });
-        found.removeIf(held -> {
-            UnitRow row = held.now();
-            return held.pool() != pool
+        found.removeIf(unitState -> {
+            UnitRow row = unitState.currentRow();
+            return unitState.pool() != pool
                     || row == null
                     || !row.owner().subscriber().equals(subscriber)
-                    || !isOf(row, row.owner());
+                    || !belongsTo(row, row.owner());
         });
-        found.sort(Comparator.comparingLong(UnitChange::unit));
+        found.sort(Comparator.comparingLong(UnitState::unit));
         return found;
     }
 
     /** Returns the units with this gateway id that this batch allocated or renewed and has not released. */
-    List<Long> givenThrough(PoolState pool, String gateway) {
+    List<Long> allocatedThrough(PoolState pool, String gateway) {
         return changedInOrder.stream()
-                .filter(held -> held.pool() == pool
-                        && held.now() instanceof AllocationRow row
+                .filter(unitState -> unitState.pool() == pool
+                        && unitState.currentRow() instanceof AllocationRow row
                         && row.attachment().gateway().equals(gateway)
                         && row.seq() == seq)
-                .map(UnitChange::unit)
+                .map(UnitState::unit)
                 .toList();
     }
 
@@ -172,21 +173,21 @@ final class BatchTransaction implements AutoCloseable {
     SortedSet<Integer> instancesOf(String subscriber) {
         long hash = SubscriberHash.of(subscriber);
         SortedSet<Integer> instances = new TreeSet<>();
-        changedByOwner
+        changedBySubscriber
                 .getOrDefault(hash, List.of())
-                .forEach(held -> instances.add(held.pool().instance()));
+                .forEach(unitState -> instances.add(unitState.pool().instance()));
         holders.holdings(hash, (key, value) -> instances.add(RowKeys.instance(key)));
         return instances;
     }
 
     /** Returns the state of a unit. A free unit and an index outside the pool have no row. */
-    UnitChange at(PoolState pool, long unit) {
-        UnitChange held = pool.isInside(unit) ? changed.get(id(pool, unit)) : null;
-        if (held != null) {
-            return held;
+    UnitState unit(PoolState pool, long unit) {
+        UnitState unitState = pool.isInside(unit) ? changed.get(id(pool, unit)) : null;
+        if (unitState != null) {
+            return unitState;
         }
         if (!pool.isAllocated(unit) && !pool.isFormer(unit)) {
-            return new UnitChange(pool, unit, null, null);
+            return new UnitState(pool, unit, null, null);
         }
         byte[] value = Invariant.present(
                 rows.get(RowKeys.allocation(pool.instance(), unit)),
@@ -196,22 +197,22 @@ final class BatchTransaction implements AutoCloseable {
         return stored(pool, unit, value, UnitRow.decode(value));
     }
 
-    private static UnitChange stored(PoolState pool, long unit, byte[] value, UnitRow row) {
+    private static UnitState stored(PoolState pool, long unit, byte[] value, UnitRow row) {
         boolean agrees = row instanceof AllocationRow ? pool.isAllocated(unit) : pool.isFormer(unit);
         Invariant.check(agrees, "the row of unit %d in pool %d contradicts the pool's bitmaps", unit, pool.instance());
-        return new UnitChange(pool, unit, value, row);
+        return new UnitState(pool, unit, value, row);
     }
 
     /** Returns the pool's earliest leases that are past their deadline and have not been ended yet. */
-    List<UnitChange> over(PoolState pool, int limit) {
-        long[] units = expiry.over(pool.instance(), pool.given(), clockMillis, limit);
-        return Arrays.stream(units).mapToObj(unit -> at(pool, unit)).toList();
+    List<UnitState> expiredLeases(PoolState pool, int limit) {
+        long[] units = expiry.expiredLeases(pool.instance(), pool.allocatedUnits(), clockMillis, limit);
+        return Arrays.stream(units).mapToObj(unit -> unit(pool, unit)).toList();
     }
 
     /* --------------- changing --------------- */
 
     /** Returns the history rows that this batch adds or deletes. */
-    HistoryNotes history() {
+    HistoryUpdates history() {
         return history;
     }
 
@@ -223,30 +224,30 @@ final class BatchTransaction implements AutoCloseable {
     /**
      * Allocates a unit that has no holder.
      *
-     * @param inTurn the pool's policy chose the unit, so the ROTATE cursor moves past it
+     * @param advancesCursor the pool's policy chose the unit, so the ROTATE cursor moves past it
      */
-    UnitChange give(PoolState pool, long unit, AllocationRow row, boolean inTurn) {
-        UnitChange held = at(pool, unit);
-        Invariant.check(!held.isAllocated(), "unit %d of pool %d is allocated twice", unit, pool.instance());
-        FormerRow left = held.former();
+    UnitState allocate(PoolState pool, long unit, AllocationRow row, boolean advancesCursor) {
+        UnitState unitState = unit(pool, unit);
+        Invariant.check(!unitState.isAllocated(), "unit %d of pool %d is allocated twice", unit, pool.instance());
+        FormerRow left = unitState.former();
         if (left != null) {
-            unschedule(held, left);
+            unschedule(unitState, left);
         }
-        pool.take(unit, left, inTurn);
-        change(held, row);
-        schedule(held, row);
+        pool.allocate(unit, left, advancesCursor);
+        change(unitState, row);
+        schedule(unitState, row);
         pools.touch(pool);
-        return held;
+        return unitState;
     }
 
     /** Replaces the row of an allocation. If the attachment changes, the old one becomes a history entry. */
-    void replace(UnitChange held, AllocationRow row) {
-        if (!row.attachment().equals(held.row().attachment())) {
-            history.note(held, EndReason.MOVED, clockMillis);
+    void replace(UnitState unitState, AllocationRow row) {
+        if (!row.attachment().equals(unitState.row().attachment())) {
+            history.add(unitState, EndReason.MOVED, clockMillis);
         }
-        unschedule(held);
-        change(held, row);
-        schedule(held, row);
+        unschedule(unitState);
+        change(unitState, row);
+        schedule(unitState, row);
     }
 
     /**
@@ -254,8 +255,8 @@ final class BatchTransaction implements AutoCloseable {
      *
      * @param left the row that keeps the unit on hold or in quarantine; null frees the unit
      */
-    void end(UnitChange held, @Nullable FormerRow left, EndReason reason) {
-        end(held, left, reason, clockMillis);
+    void end(UnitState unitState, @Nullable FormerRow left, EndReason reason) {
+        end(unitState, left, reason, clockMillis);
     }
 
     /**
@@ -263,17 +264,17 @@ final class BatchTransaction implements AutoCloseable {
      *
      * @param endedAtMillis now, or the earlier time of the BNG release that ended it
      */
-    void end(UnitChange held, @Nullable FormerRow left, EndReason reason, long endedAtMillis) {
-        history.note(held, reason, endedAtMillis);
-        unschedule(held);
-        held.pool().end(held.unit(), held.row().causalLength(), left);
-        become(held, left);
+    void end(UnitState unitState, @Nullable FormerRow left, EndReason reason, long endedAtMillis) {
+        history.add(unitState, reason, endedAtMillis);
+        unschedule(unitState);
+        unitState.pool().end(unitState.unit(), unitState.row().causalLength(), left);
+        setFormer(unitState, left);
     }
 
     /** Puts a unit that has no row on hold or in quarantine. */
-    void remain(UnitChange held, FormerRow left) {
-        held.pool().found(held.unit(), left);
-        become(held, left);
+    void addFormer(UnitState unitState, FormerRow left) {
+        unitState.pool().load(unitState.unit(), left);
+        setFormer(unitState, left);
     }
 
     /**
@@ -281,26 +282,26 @@ final class BatchTransaction implements AutoCloseable {
      *
      * @param after the new row; null frees the unit
      */
-    void become(UnitChange held, FormerRow before, @Nullable FormerRow after) {
-        unschedule(held, before);
-        held.pool().change(held.unit(), before, after);
-        become(held, after);
+    void setFormer(UnitState unitState, FormerRow before, @Nullable FormerRow after) {
+        unschedule(unitState, before);
+        unitState.pool().replaceFormer(unitState.unit(), before, after);
+        setFormer(unitState, after);
     }
 
     /** Removes a subscriber's right to return to a unit, because the subscriber gets another unit. */
-    void abandon(UnitChange had) {
-        FormerRow left = had.former();
+    void dropRightToReturn(UnitState previous) {
+        FormerRow left = previous.former();
         if (left != null) {
-            become(had, left, Remains.abandoned(left, this));
+            setFormer(previous, left, Remains.withoutRightToReturn(left, this));
         }
     }
 
-    private void become(UnitChange held, @Nullable FormerRow left) {
-        change(held, left);
+    private void setFormer(UnitState unitState, @Nullable FormerRow left) {
+        change(unitState, left);
         if (left != null) {
-            expiry.put(held.pool().instance(), held.unit(), left.freeAtMillis());
+            expiry.put(unitState.pool().instance(), unitState.unit(), left.freeAtMillis());
         }
-        pools.touch(held.pool());
+        pools.touch(unitState.pool());
     }
 
     /** Ends a reservation and adds its history entry. */
@@ -312,46 +313,49 @@ final class BatchTransaction implements AutoCloseable {
                 pool.instance());
         pool.unreserve(unit);
         pools.put(pool, unit, null);
-        history.note(pool, unit, ended);
+        history.add(pool, unit, ended);
     }
 
     /** Stops tracking the end of a unit's hold. The row stays, and the unit is reallocated when the pool needs it. */
-    void leave(UnitChange held, FormerRow left) {
-        unschedule(held, left);
+    void stopTrackingHold(UnitState unitState, FormerRow left) {
+        unschedule(unitState, left);
     }
 
     /**
      * Tracks the ends of these units' holds again. A unit that was no longer tracked is past its end and due at once.
      */
-    void await(PoolState pool, RoaringBitmap left) {
-        expiry.putMissing(pool.instance(), left);
+    void trackHolds(PoolState pool, RoaringBitmap formerUnits) {
+        expiry.putMissing(pool.instance(), formerUnits);
     }
 
-    private void change(UnitChange held, @Nullable UnitRow row) {
-        held.pool().sessions().changed(held.unit(), held.now(), row);
-        held.pool().bngs().changed(held.unit(), held.now(), row);
-        if (changed.putIfAbsent(id(held.pool(), held.unit()), held) == null) {
-            changedInOrder.add(held);
+    private void change(UnitState unitState, @Nullable UnitRow row) {
+        unitState.pool().gatewayIds().changed(unitState.unit(), unitState.currentRow(), row);
+        unitState.pool().bngs().changed(unitState.unit(), unitState.currentRow(), row);
+        if (changed.putIfAbsent(id(unitState.pool(), unitState.unit()), unitState) == null) {
+            changedInOrder.add(unitState);
         }
-        held.become(row);
+        unitState.setRow(row);
         if (row != null) {
             long hash = SubscriberHash.of(row.owner().subscriber());
-            List<UnitChange> ofOwner = changedByOwner.computeIfAbsent(hash, h -> new ArrayList<>(1));
-            if (!ofOwner.contains(held)) {
-                ofOwner.add(held);
+            List<UnitState> ofSubscriber = changedBySubscriber.computeIfAbsent(hash, h -> new ArrayList<>(1));
+            if (!ofSubscriber.contains(unitState)) {
+                ofSubscriber.add(unitState);
             }
         }
     }
 
-    private void schedule(UnitChange held, AllocationRow row) {
+    private void schedule(UnitState unitState, AllocationRow row) {
         if (row.expiresAtMillis() != 0) {
-            expiry.put(held.pool().instance(), held.unit(), row.expiresAtMillis());
+            expiry.put(unitState.pool().instance(), unitState.unit(), row.expiresAtMillis());
         }
     }
 
-    private void unschedule(UnitChange held) {
-        if (held.row().expiresAtMillis() != 0) {
-            expiry.remove(held.pool().instance(), held.unit(), held.row().expiresAtMillis());
+    private void unschedule(UnitState unitState) {
+        if (unitState.row().expiresAtMillis() != 0) {
+            expiry.remove(
+                    unitState.pool().instance(),
+                    unitState.unit(),
+                    unitState.row().expiresAtMillis());
         }
     }
 
@@ -359,8 +363,9 @@ final class BatchTransaction implements AutoCloseable {
      * Removes a former row from the expiry index. The unit is indexed under its end time, under 0 if its pool is
      * sealed, or not at all if it is no longer tracked.
      */
-    private void unschedule(UnitChange held, FormerRow left) {
-        expiry.discard(held.pool().instance(), held.unit(), held.pool().isSealed() ? 0 : left.freeAtMillis());
+    private void unschedule(UnitState unitState, FormerRow left) {
+        expiry.discard(
+                unitState.pool().instance(), unitState.unit(), unitState.pool().isSealed() ? 0 : left.freeAtMillis());
     }
 
     /* --------------- the change set --------------- */
@@ -369,11 +374,11 @@ final class BatchTransaction implements AutoCloseable {
     List<RowUpdate> updates() {
         List<RowUpdate> updates = new ArrayList<>(changedInOrder.size() + 4);
         pools.addPools(updates);
-        for (UnitChange held : changedInOrder) {
-            UnitRow now = held.now();
-            if (held.before() != null || now != null) {
-                byte[] key = RowKeys.allocation(held.pool().instance(), held.unit());
-                updates.add(new RowUpdate(key, held.before(), now == null ? null : now.encode()));
+        for (UnitState unitState : changedInOrder) {
+            UnitRow now = unitState.currentRow();
+            if (unitState.storedRow() != null || now != null) {
+                byte[] key = RowKeys.allocation(unitState.pool().instance(), unitState.unit());
+                updates.add(new RowUpdate(key, unitState.storedRow(), now == null ? null : now.encode()));
             }
         }
         pools.addReservations(updates);

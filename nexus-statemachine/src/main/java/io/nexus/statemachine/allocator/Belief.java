@@ -33,10 +33,10 @@ public record Belief(
         boolean searchable,
         CountersRow counters) {
     /** The largest range of one snapshot. It takes at most half a megabyte and less than a millisecond to copy. */
-    static final long UNITS = 1L << 20;
+    static final long UNITS_MAX = 1L << 20;
 
     /** Copies the units from {@code first} to {@code end}, exclusive. */
-    static RoaringBitmap part(RoaringBitmap units, long first, long end) {
+    static RoaringBitmap copyRange(RoaringBitmap units, long first, long end) {
         return units.selectRange(first, end).clone(); // the selection shares memory with the original
     }
 }

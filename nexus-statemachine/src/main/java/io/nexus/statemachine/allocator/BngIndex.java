@@ -36,7 +36,7 @@ final class BngIndex {
     }
 
     /** The BNGs that share an attribute with this one. The closest come first, so the limit drops only further evidence. */
-    List<Bng> like(Bng reported, int max) {
+    List<Bng> findSimilar(Bng reported, int max) {
         return units.keySet().stream()
                 .filter(reported::sharesAttributeWith)
                 .sorted(Comparator.comparing((Bng bng) -> !bng.isIdenticalTo(reported))
@@ -47,7 +47,7 @@ final class BngIndex {
     }
 
     /** Returns up to {@code max} units with a session at the BNG, in ascending order from {@code unit}. */
-    List<Long> from(Bng bng, long unit, int max) {
+    List<Long> unitsFrom(Bng bng, long unit, int max) {
         List<Long> found = new ArrayList<>();
         RoaringBitmap ofBng = units.get(bng);
         if (ofBng != null && unit <= UNIT_MAX) {

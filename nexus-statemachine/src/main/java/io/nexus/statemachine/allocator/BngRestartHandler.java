@@ -17,43 +17,43 @@ final class BngRestartHandler {
 
     private static final int BNGS_MAX = 256;
 
-    private final BatchTransaction draft;
-    private final GatewayReleases releases;
+    private final BatchTransaction transaction;
+    private final BngReleaseHandler bngReleases;
     private final LeaseUsageWriter writer;
     private int visited;
 
-    BngRestartHandler(BatchTransaction draft, GatewayReleases releases, LeaseUsageWriter writer) {
-        this.draft = draft;
-        this.releases = releases;
+    BngRestartHandler(BatchTransaction transaction, BngReleaseHandler bngReleases, LeaseUsageWriter writer) {
+        this.transaction = transaction;
+        this.bngReleases = bngReleases;
         this.writer = writer;
     }
 
     Outcome find(FindBngs command, @Nullable PoolState pool) {
         return pool == null
-                ? Refusals.unknownPool(command.instance())
-                : new Outcome.BngsFound(pool.bngs().like(command.like(), BNGS_MAX));
+                ? Rejections.unknownPool(command.instance())
+                : new Outcome.BngsFound(pool.bngs().findSimilar(command.like(), BNGS_MAX));
     }
 
     Outcome end(EndBngSessions command, @Nullable PoolState pool) {
         if (pool == null) {
-            return Refusals.unknownPool(command.instance());
+            return Rejections.unknownPool(command.instance());
         }
-        int room = Math.max(1, UNITS_PER_BATCH - visited);
+        int budget = Math.max(1, UNITS_PER_BATCH - visited);
         List<Long> units = command.isUnbound()
-                ? pool.sessions().from(command.bng().name(), command.fromUnit(), room)
-                : pool.bngs().from(command.bng(), command.fromUnit(), room);
+                ? pool.gatewayIds().unitsFrom(command.bng().name(), command.fromUnit(), budget)
+                : pool.bngs().unitsFrom(command.bng(), command.fromUnit(), budget);
         visited += units.size();
         long ended = 0;
         for (long unit : units) {
-            UnitChange lease = draft.at(pool, unit);
-            if (!releases.settle(lease)) {
+            UnitState lease = transaction.unit(pool, unit);
+            if (!bngReleases.applyCutoff(lease)) {
                 ended += (command.isUnbound() ? endUnbound(lease, command) : endSessions(lease, command)) ? 1 : 0;
             }
         }
-        return new Outcome.ReleasedPart(ended, units.size() < room ? 0 : units.get(room - 1) + 1);
+        return new Outcome.ReleasedPart(ended, units.size() < budget ? 0 : units.get(budget - 1) + 1);
     }
 
-    private boolean endUnbound(UnitChange lease, EndBngSessions command) {
+    private boolean endUnbound(UnitState lease, EndBngSessions command) {
         AllocationRow row = lease.row();
         boolean ends = row.usage().binding() == null
                 && row.type() != AllocType.PERMANENT
@@ -64,8 +64,8 @@ final class BngRestartHandler {
         return ends;
     }
 
-    private boolean endSessions(UnitChange lease, EndBngSessions command) {
-        SessionList sessions = new SessionList(lease.row(), draft.clockMillis());
+    private boolean endSessions(UnitState lease, EndBngSessions command) {
+        SessionList sessions = new SessionList(lease.row(), transaction.clockMillis());
         boolean endsOwnSession = sessions
                 .take(session -> BngIndex.isIndexed(session)
                         && session.bng().equals(command.bng())

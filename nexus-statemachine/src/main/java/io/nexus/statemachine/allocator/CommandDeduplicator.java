@@ -34,7 +34,7 @@ final class CommandDeduplicator {
         if (ownBatch != null) {
             return ownBatch;
         }
-        long seq = recent.stepOf(commandId);
+        long seq = recent.seqOf(commandId);
         if (seq == 0) {
             return null;
         }
@@ -64,13 +64,13 @@ final class CommandDeduplicator {
      * Records an allocation that ends without a release by its holder, so that a duplicate of the command that created
      * it still gets the first outcome. An allocation older than the deduplication window is not recorded.
      */
-    void rememberEnd(UnitChange held, long clockMillis) {
-        if (clockMillis - held.row().allocatedAtMillis() < RecentCommands.KEEP_MILLIS) {
-            remember(new RecentRow.Expired(held.ended()));
+    void rememberEnd(UnitState unitState, long clockMillis) {
+        if (clockMillis - unitState.row().allocatedAtMillis() < RecentCommands.RETENTION_MILLIS) {
+            remember(new RecentRow.Expired(unitState.ended()));
         }
     }
 
-    boolean isAnythingNew() {
+    boolean hasNewEntries() {
         return !added.isEmpty();
     }
 
@@ -82,11 +82,11 @@ final class CommandDeduplicator {
             to.add(new RowUpdate(RowKeys.recent(seq), null, row.encode()));
         }
         int dropped = 0;
-        for (long old = recent.forgettable(clockMillis, dropped); old != 0; ) {
+        for (long old = recent.nextToEvict(clockMillis, dropped); old != 0; ) {
             byte[] value = stored(old);
-            recent.forget(old, RecentRow.decode(value));
+            recent.evict(old, RecentRow.decode(value));
             to.add(new RowUpdate(RowKeys.recent(old), value, null));
-            old = recent.forgettable(clockMillis, ++dropped);
+            old = recent.nextToEvict(clockMillis, ++dropped);
         }
     }
 

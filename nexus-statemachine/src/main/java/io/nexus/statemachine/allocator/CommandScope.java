@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent")
 record CommandScope(
         int instance,
-        @Nullable Identity owner,
+        @Nullable Identity holder,
         byte[] mac,
         @Nullable Prefix prefix,
         long[] units) {
@@ -62,9 +62,9 @@ record CommandScope(
         return List.of(of(command));
     }
 
-    private static List<CommandScope> ofEach(GroupView group, Identity owner, byte[] mac, @Nullable Prefix prefix) {
+    private static List<CommandScope> ofEach(GroupView group, Identity holder, byte[] mac, @Nullable Prefix prefix) {
         List<CommandScope> all = new ArrayList<>();
-        group.locals().forEach(instance -> all.add(of(instance, owner, mac, prefix)));
+        group.locals().forEach(instance -> all.add(of(instance, holder, mac, prefix)));
         return all;
     }
 
@@ -94,12 +94,12 @@ record CommandScope(
     }
 
     private static CommandScope of(Orphan orphan) {
-        AllocationRow row = Adoption.decode(orphan.row());
-        Identity owner = row == null ? null : row.owner();
-        return new CommandScope(orphan.instance(), owner, NO_MAC, null, new long[] {orphan.unit()});
+        AllocationRow row = RecoveryHandler.decode(orphan.row());
+        Identity holder = row == null ? null : row.owner();
+        return new CommandScope(orphan.instance(), holder, NO_MAC, null, new long[] {orphan.unit()});
     }
 
-    private static CommandScope of(int instance, @Nullable Identity owner, byte[] mac, @Nullable Prefix prefix) {
-        return new CommandScope(instance, owner, mac, prefix, NO_UNITS);
+    private static CommandScope of(int instance, @Nullable Identity holder, byte[] mac, @Nullable Prefix prefix) {
+        return new CommandScope(instance, holder, mac, prefix, NO_UNITS);
     }
 }

@@ -20,7 +20,7 @@ final class ExpiryIndex {
     static final long BUCKET_MILLIS = 1_000;
 
     /** The time before a due unit is reported again. Its Expire command is in flight meanwhile. */
-    static final long REOFFER_MILLIS = 5_000;
+    static final long REPORT_AGAIN_MILLIS = 5_000;
 
     /** The deadline of a unit that is due immediately, whatever its row says. */
     static final long AT_ONCE = 0;
@@ -47,7 +47,7 @@ final class ExpiryIndex {
 
     void put(int instance, long unit, long deadlineMillis) {
         synchronized (lock) {
-            Bucket bucket = buckets.computeIfAbsent(number(deadlineMillis), n -> new Bucket());
+            Bucket bucket = buckets.computeIfAbsent(bucketOf(deadlineMillis), n -> new Bucket());
             boolean added = bucket.units
                     .computeIfAbsent(instance, i -> new RoaringBitmap())
                     .checkedAdd((int) unit);
@@ -58,7 +58,7 @@ final class ExpiryIndex {
 
     void remove(int instance, long unit, long deadlineMillis) {
         synchronized (lock) {
-            Bucket bucket = buckets.get(number(deadlineMillis));
+            Bucket bucket = buckets.get(bucketOf(deadlineMillis));
             RoaringBitmap units = bucket == null ? null : bucket.units.get(instance);
             Invariant.check(
                     units != null && units.checkedRemove((int) unit),
@@ -69,7 +69,7 @@ final class ExpiryIndex {
             if (bucket != null && units != null && units.isEmpty()) {
                 bucket.units.remove(instance);
                 if (bucket.units.isEmpty()) {
-                    buckets.remove(number(deadlineMillis));
+                    buckets.remove(bucketOf(deadlineMillis));
                 }
             }
         }
@@ -91,13 +91,13 @@ final class ExpiryIndex {
         synchronized (lock) {
             RoaringBitmap missing = units.clone();
             for (Bucket bucket : buckets.values()) {
-                RoaringBitmap known = bucket.units.get(instance);
-                if (known != null) {
-                    missing.andNot(known);
+                RoaringBitmap indexed = bucket.units.get(instance);
+                if (indexed != null) {
+                    missing.andNot(indexed);
                 }
             }
             if (!missing.isEmpty()) {
-                Bucket first = buckets.computeIfAbsent(number(AT_ONCE), n -> new Bucket());
+                Bucket first = buckets.computeIfAbsent(bucketOf(AT_ONCE), n -> new Bucket());
                 first.units.computeIfAbsent(instance, i -> new RoaringBitmap()).or(missing);
                 size += missing.getLongCardinality();
             }
@@ -117,7 +117,7 @@ final class ExpiryIndex {
                 }
             }
             if (!dueNow.isEmpty()) {
-                buckets.computeIfAbsent(number(AT_ONCE), n -> new Bucket())
+                buckets.computeIfAbsent(bucketOf(AT_ONCE), n -> new Bucket())
                         .units
                         .put(instance, dueNow.clone());
                 size += dueNow.getLongCardinality();
@@ -127,7 +127,7 @@ final class ExpiryIndex {
 
     boolean contains(int instance, long unit, long deadlineMillis) {
         synchronized (lock) {
-            Bucket bucket = buckets.get(number(deadlineMillis));
+            Bucket bucket = buckets.get(bucketOf(deadlineMillis));
             RoaringBitmap units = bucket == null ? null : bucket.units.get(instance);
             return units != null && units.contains((int) unit);
         }
@@ -135,17 +135,17 @@ final class ExpiryIndex {
 
     /**
      * Returns Expire commands for the next due units, earliest bucket first. Each call continues where the previous one
-     * stopped. A unit that is still indexed {@link #REOFFER_MILLIS} later is reported again.
+     * stopped. A unit that is still indexed {@link #REPORT_AGAIN_MILLIS} later is reported again.
      */
     List<Command> due(long nowMillis, int limit) {
         List<Command> commands = new ArrayList<>();
         synchronized (lock) {
-            int left = limit;
-            for (Bucket bucket : buckets.headMap(number(nowMillis), false).values()) {
-                if (left <= 0) {
+            int remaining = limit;
+            for (Bucket bucket : buckets.headMap(bucketOf(nowMillis), false).values()) {
+                if (remaining <= 0) {
                     break;
                 }
-                left -= bucket.offer(nowMillis, left, commands);
+                remaining -= bucket.collectDue(nowMillis, remaining, commands);
             }
         }
         return commands;
@@ -157,17 +157,17 @@ final class ExpiryIndex {
      *
      * @param leases the allocated units; the deadlines of other units are skipped
      */
-    long[] over(int instance, RoaringBitmap leases, long nowMillis, int limit) {
-        long[] over = new long[limit];
+    long[] expiredLeases(int instance, RoaringBitmap leases, long nowMillis, int limit) {
+        long[] expired = new long[limit];
         int count = 0;
         synchronized (lock) {
-            for (Bucket bucket : buckets.headMap(number(nowMillis), false).values()) {
+            for (Bucket bucket : buckets.headMap(bucketOf(nowMillis), false).values()) {
                 RoaringBitmap units = bucket.units.get(instance);
                 PeekableIntIterator each = units == null ? null : units.getIntIterator();
                 while (each != null && count < limit && each.hasNext()) {
                     int unit = each.next();
                     if (leases.contains(unit)) {
-                        over[count++] = unit & UNSIGNED;
+                        expired[count++] = unit & UNSIGNED;
                     }
                 }
                 if (count == limit) {
@@ -175,10 +175,10 @@ final class ExpiryIndex {
                 }
             }
         }
-        return Arrays.copyOf(over, count);
+        return Arrays.copyOf(expired, count);
     }
 
-    private static long number(long millis) {
+    private static long bucketOf(long millis) {
         return millis / BUCKET_MILLIS;
     }
 
@@ -189,31 +189,31 @@ final class ExpiryIndex {
         private int nextInstance = Integer.MIN_VALUE;
         private long nextUnit;
         private boolean exhausted;
-        private long offeredAtMillis;
+        private long reportedAtMillis;
 
-        int offer(long nowMillis, int limit, List<Command> to) {
-            long waited = nowMillis - offeredAtMillis;
-            if (exhausted && waited >= 0 && waited < REOFFER_MILLIS) { // negative: the clock was set back
+        int collectDue(long nowMillis, int limit, List<Command> to) {
+            long waited = nowMillis - reportedAtMillis;
+            if (exhausted && waited >= 0 && waited < REPORT_AGAIN_MILLIS) { // negative: the clock was set back
                 return 0;
             }
             if (exhausted) {
                 moveTo(Integer.MIN_VALUE, 0);
             }
-            int offered = 0;
+            int reported = 0;
             for (var pool : units.tailMap(nextInstance, true).entrySet()) {
-                long[] slice = slice(pool.getKey(), pool.getValue(), limit - offered);
+                long[] slice = slice(pool.getKey(), pool.getValue(), limit - reported);
                 if (slice.length > 0) {
                     to.add(new Command.Expire(pool.getKey(), slice));
-                    offeredAtMillis = nowMillis;
-                    offered += slice.length;
+                    reportedAtMillis = nowMillis;
+                    reported += slice.length;
                     moveTo(pool.getKey(), slice[slice.length - 1] + 1);
                 }
-                if (offered == limit) {
-                    return offered;
+                if (reported == limit) {
+                    return reported;
                 }
             }
             exhausted = true;
-            return offered;
+            return reported;
         }
 
         private long[] slice(int instance, RoaringBitmap pool, int limit) {

@@ -12,8 +12,8 @@ import org.roaringbitmap.RoaringBitmap;
  */
 final class HoldIndex {
     private final RoaringBitmap units = new RoaringBitmap();
-    private final ReleaseOrder yielding = new ReleaseOrder();
-    private final ReleaseOrder kept = new ReleaseOrder();
+    private final ReuseQueue yielding = new ReuseQueue();
+    private final ReuseQueue kept = new ReuseQueue();
     private long count;
 
     long count() {
@@ -49,22 +49,22 @@ final class HoldIndex {
         kept.withhold(withheld);
     }
 
-    void add(long unit, FormerRow left) {
+    void add(long unit, FormerRow former) {
         Invariant.check(units.checkedAdd((int) unit), "unit %d is already in the hold index", unit);
         count++;
-        switch (left.kind()) {
-            case KEPT -> kept.add(unit, left.freeAtMillis());
-            case YIELDING, RESTING -> yielding.add(unit, left.restedAtMillis());
+        switch (former.kind()) {
+            case KEPT -> kept.add(unit, former.freeAtMillis());
+            case YIELDING, RESTING -> yielding.add(unit, former.restedAtMillis());
             case DECLINED -> {}
         }
     }
 
-    void remove(long unit, FormerRow left) {
+    void remove(long unit, FormerRow former) {
         Invariant.check(units.checkedRemove((int) unit), "unit %d is not in the hold index", unit);
         count--;
-        switch (left.kind()) {
-            case KEPT -> kept.remove(unit, left.freeAtMillis());
-            case YIELDING, RESTING -> yielding.remove(unit, left.restedAtMillis());
+        switch (former.kind()) {
+            case KEPT -> kept.remove(unit, former.freeAtMillis());
+            case YIELDING, RESTING -> yielding.remove(unit, former.restedAtMillis());
             case DECLINED -> {}
         }
     }

@@ -21,9 +21,9 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
     public static LeaseHold of(int instance, long unit, AllocationRow lease, long endedAtMillis) {
         long until;
         if (lease.expiresAtMillis() == 0) {
-            until = endedAtMillis + Adoption.REST_MILLIS_MAX;
+            until = endedAtMillis + RecoveryHandler.QUARANTINE_MILLIS_MAX;
         } else if (lease.endedBy(endedAtMillis)) {
-            until = endedAtMillis + Math.min(lease.leaseMillis(), Adoption.REST_MILLIS_MAX);
+            until = endedAtMillis + Math.min(lease.leaseMillis(), RecoveryHandler.QUARANTINE_MILLIS_MAX);
         } else {
             until = lease.expiresAtMillis();
         }
@@ -31,32 +31,44 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
     }
 
     /** Does nothing if the address is allocated again, has left the pool, or can no longer be in use. */
-    void apply(BatchTransaction draft, PoolState pool) {
-        long now = draft.clockMillis();
-        if (untilMillis <= now || pool.isSealed() || !pool.isInside(unit) || !Adoption.mayBeHis(pool.plan(), unit)) {
+    void apply(BatchTransaction transaction, PoolState pool) {
+        long now = transaction.clockMillis();
+        if (untilMillis <= now
+                || pool.isSealed()
+                || !pool.isInside(unit)
+                || !RecoveryHandler.mayHaveHolder(pool.plan(), unit)) {
             return;
         }
-        UnitChange held = draft.at(pool, unit);
-        if (held.isAllocated()) {
+        UnitState unitState = transaction.unit(pool, unit);
+        if (unitState.isAllocated()) {
             return;
         }
-        FormerRow before = held.former();
+        FormerRow before = unitState.former();
         long millis = Math.max(untilMillis, before == null ? 0 : before.freeAtMillis()) - now;
         int causalLength = before == null ? lease.causalLength() + 1 : before.causalLength();
         Identity holder = lease.owner();
-        FormerRow after = holderMayReturn(draft, pool)
-                ? new FormerRow(Kind.KEPT, holder, causalLength, draft.incarnation(), draft.seq(), now, millis, 0)
-                : new FormerRow(Kind.DECLINED, holder, causalLength, draft.incarnation(), draft.seq(), now, 0, millis);
+        FormerRow after = holderMayReturn(transaction, pool)
+                ? new FormerRow(
+                        Kind.KEPT, holder, causalLength, transaction.incarnation(), transaction.seq(), now, millis, 0)
+                : new FormerRow(
+                        Kind.DECLINED,
+                        holder,
+                        causalLength,
+                        transaction.incarnation(),
+                        transaction.seq(),
+                        now,
+                        0,
+                        millis);
         if (before == null) {
-            draft.remain(held, after);
+            transaction.addFormer(unitState, after);
         } else {
-            draft.become(held, before, after);
+            transaction.setFormer(unitState, before, after);
         }
     }
 
     /** A subscriber has at most one address or right to return in a pool, and never a right to a reserved address. */
-    private boolean holderMayReturn(BatchTransaction draft, PoolState pool) {
-        UnitChange other = draft.ofOwner(pool, lease.owner());
-        return (other == null || other.unit() == unit) && pool.reservations().at(unit) == null;
+    private boolean holderMayReturn(BatchTransaction transaction, PoolState pool) {
+        UnitState other = transaction.findIncludingHold(pool, lease.owner());
+        return (other == null || other.unit() == unit) && pool.reservations().claimantOf(unit) == null;
     }
 }

@@ -6,15 +6,15 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
 
 /** Writes changed sessions into a lease's row, and ends the lease when its last session is gone. Lives for one batch. */
-record LeaseUsageWriter(BatchTransaction draft, CommandDeduplicator replays) {
-    void write(UnitChange lease, LeaseUsage usage) {
+record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator deduplicator) {
+    void write(UnitState lease, LeaseUsage usage) {
         if (!usage.equals(lease.row().usage())) {
-            draft.replace(lease, lease.row().withUsage(usage, draft.incarnation(), draft.seq()));
+            transaction.replace(lease, lease.row().withUsage(usage, transaction.incarnation(), transaction.seq()));
         }
     }
 
     /** Returns true if the lease ended. */
-    boolean endIfUnused(UnitChange lease, EndReason reason) {
+    boolean endIfUnused(UnitState lease, EndReason reason) {
         if (!mayEnd(lease.row())) {
             return false;
         }
@@ -22,18 +22,18 @@ record LeaseUsageWriter(BatchTransaction draft, CommandDeduplicator replays) {
         return true;
     }
 
-    void end(UnitChange lease, EndReason reason) {
-        replays.rememberEnd(lease, draft.clockMillis());
-        draft.end(lease, Remains.released(lease, draft.clockMillis(), draft), reason);
+    void end(UnitState lease, EndReason reason) {
+        deduplicator.rememberEnd(lease, transaction.clockMillis());
+        transaction.end(lease, Remains.released(lease, transaction.clockMillis(), transaction), reason);
     }
 
     /** Frees an address that no BNG was ever given, so it needs neither a hold nor a quarantine. */
-    void discardIfUnused(UnitChange lease) {
+    void discardIfUnused(UnitState lease) {
         if (lease.row().usage().foreignUseUntilMillis() != 0) {
             endIfUnused(lease, EndReason.UNCONFIRMED);
         } else if (mayEnd(lease.row())) {
-            replays.rememberEnd(lease, draft.clockMillis());
-            draft.end(lease, null, EndReason.UNCONFIRMED);
+            deduplicator.rememberEnd(lease, transaction.clockMillis());
+            transaction.end(lease, null, EndReason.UNCONFIRMED);
         }
     }
 
@@ -43,6 +43,6 @@ record LeaseUsageWriter(BatchTransaction draft, CommandDeduplicator replays) {
         return binding != null
                 && binding.isAt(row.attachment().gateway())
                 && row.type() != AllocType.PERMANENT
-                && !row.usage().isInUse(draft.clockMillis());
+                && !row.usage().isInUse(transaction.clockMillis());
     }
 }

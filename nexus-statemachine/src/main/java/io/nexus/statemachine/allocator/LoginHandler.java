@@ -39,15 +39,18 @@ final class LoginHandler {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private final Map<Integer, PoolState> pools;
-    private final BatchTransaction draft;
-    private final GatewayReleases releases;
+    private final BatchTransaction transaction;
+    private final BngReleaseHandler bngReleases;
     private final LeaseUsageWriter writer;
 
     LoginHandler(
-            Map<Integer, PoolState> pools, BatchTransaction draft, GatewayReleases releases, LeaseUsageWriter writer) {
+            Map<Integer, PoolState> pools,
+            BatchTransaction transaction,
+            BngReleaseHandler bngReleases,
+            LeaseUsageWriter writer) {
         this.pools = pools;
-        this.draft = draft;
-        this.releases = releases;
+        this.transaction = transaction;
+        this.bngReleases = bngReleases;
         this.writer = writer;
     }
 
@@ -57,14 +60,14 @@ final class LoginHandler {
      * @param engine applies the wrapped allocation command
      */
     Outcome login(Login command, Function<Command, Outcome> engine) {
-        List<CommandScope> subjects = CommandScope.allOf(command.step());
-        Identity owner = Invariant.present(subjects.get(0).owner(), "a login has no identity");
-        List<UnitChange> rows = rowsOf(subjects, owner.subscriber());
-        Rejected mismatch = check(command, owner, subjects.get(0).prefix(), rows);
+        List<CommandScope> scopes = CommandScope.allOf(command.step());
+        Identity holder = Invariant.present(scopes.get(0).holder(), "a login has no identity");
+        List<UnitState> rows = rowsOf(scopes, holder.subscriber());
+        Rejected mismatch = check(command, holder, scopes.get(0).prefix(), rows);
         if (mismatch != null) {
             return mismatch;
         }
-        UnitRow before = rowOf(owner, rows);
+        UnitRow before = rowOf(holder, rows);
         Outcome outcome = engine.apply(command.step());
         if (!(outcome instanceof Accepted accepted)) {
             return outcome;
@@ -72,7 +75,7 @@ final class LoginHandler {
         // The answer may name a lease in another segment, or, for a replayed command, one that has ended.
         Allocation granted = accepted.allocations().get(0);
         PoolState pool = pools.get(granted.instance());
-        UnitChange lease = pool == null ? null : draft.at(pool, granted.unit());
+        UnitState lease = pool == null ? null : transaction.unit(pool, granted.unit());
         if (lease == null || !lease.isAllocated() || lease.row().causalLength() != granted.causalLength()) {
             return outcome;
         }
@@ -80,24 +83,24 @@ final class LoginHandler {
         return Accepted.of(accepted.changed(), lease.allocation());
     }
 
-    private List<UnitChange> rowsOf(List<CommandScope> subjects, String subscriber) {
-        List<UnitChange> rows = new ArrayList<>();
+    private List<UnitState> rowsOf(List<CommandScope> scopes, String subscriber) {
+        List<UnitState> rows = new ArrayList<>();
         for (int instance :
-                subjects.stream().map(CommandScope::instance).distinct().toList()) {
+                scopes.stream().map(CommandScope::instance).distinct().toList()) {
             PoolState pool = pools.get(instance);
             if (pool != null && !pool.isSealed()) {
-                rows.addAll(draft.rowsOf(pool, subscriber));
+                rows.addAll(transaction.rowsOf(pool, subscriber));
             }
         }
         return rows;
     }
 
     /** The identity's lease, else its right to return, else null. */
-    private static @Nullable UnitRow rowOf(Identity owner, List<UnitChange> rows) {
+    private static @Nullable UnitRow rowOf(Identity holder, List<UnitState> rows) {
         UnitRow found = null;
-        for (UnitChange held : rows) {
-            UnitRow row = held.now();
-            if (row != null && row.owner().equals(owner) && !(found instanceof AllocationRow)) {
+        for (UnitState unitState : rows) {
+            UnitRow row = unitState.currentRow();
+            if (row != null && row.owner().equals(holder) && !(found instanceof AllocationRow)) {
                 found = row;
             }
         }
@@ -105,23 +108,23 @@ final class LoginHandler {
     }
 
     /** Null if the login may use this identity. */
-    private @Nullable Rejected check(Login command, Identity owner, @Nullable Prefix requested, List<UnitChange> rows) {
+    private @Nullable Rejected check(Login command, Identity holder, @Nullable Prefix requested, List<UnitState> rows) {
         Attachment attachment = attachmentOf(command.step());
         boolean isOwnUnusable = false;
         boolean isOwnSameLine = false;
         boolean holdsLease = false;
         boolean lineHasOtherIdentity = false;
         int otherLines = 0;
-        List<UnitChange> leases =
+        List<UnitState> leases =
                 rows.stream().filter(ReportHandler::isLineLease).toList();
-        for (UnitChange held : leases) {
-            LineOccupancy occupancy =
-                    LineOccupancy.of(held.row(), command.attempt(), attachment, leases.size() > 1, draft.clockMillis());
+        for (UnitState unitState : leases) {
+            LineOccupancy occupancy = LineOccupancy.of(
+                    unitState.row(), command.attempt(), attachment, leases.size() > 1, transaction.clockMillis());
             boolean isWanted = requested == null
-                    ? !isDisputed(held.row())
-                    : requested.equals(held.pool().plan().prefix(held.unit()));
+                    ? !isDisputed(unitState.row())
+                    : requested.equals(unitState.pool().plan().prefix(unitState.unit()));
             otherLines += occupancy == LineOccupancy.OTHER_LINE ? 1 : 0;
-            if (held.row().owner().equals(owner)) {
+            if (unitState.row().owner().equals(holder)) {
                 holdsLease = true;
                 isOwnUnusable |= occupancy == LineOccupancy.OTHER_LINE || !isWanted;
                 isOwnSameLine |= occupancy == LineOccupancy.SAME_LINE;
@@ -136,13 +139,13 @@ final class LoginHandler {
             return Rejected.because(
                     Reason.SUBSCRIBER_LIMIT,
                     "Subscriber %s is online on another line, and the policy allows one line for each user name.",
-                    owner.subscriber());
+                    holder.subscriber());
         }
         if (isOwnUnusable || (lineHasOtherIdentity && !holdsLease)) {
             return Rejected.because(
                     Reason.VERSION_MISMATCH,
                     "This line of subscriber %s needs another identity. Try again.",
-                    owner.subscriber());
+                    holder.subscriber());
         }
         return holdsLease || otherLines < LINES_MAX
                 ? null
@@ -150,13 +153,13 @@ final class LoginHandler {
                         Reason.SUBSCRIBER_LIMIT,
                         "Subscriber %s is online on %d lines in one pool, which is the limit. Identify subscribers"
                                 + " by their line with ?subscriber_id=.",
-                        owner.subscriber(),
+                        holder.subscriber(),
                         otherLines);
     }
 
     /** Another line reports the address, so a login that can take any address must not take this one. */
     private boolean isDisputed(AllocationRow lease) {
-        return lease.type() != AllocType.PERMANENT && lease.usage().foreignUseUntilMillis() > draft.clockMillis();
+        return lease.type() != AllocType.PERMANENT && lease.usage().foreignUseUntilMillis() > transaction.clockMillis();
     }
 
     private static Attachment attachmentOf(Command step) {
@@ -175,8 +178,8 @@ final class LoginHandler {
      *
      * @param before the identity's row before the allocation command
      */
-    private void record(UnitChange lease, @Nullable UnitRow before, LoginAttempt attempt) {
-        long now = draft.clockMillis();
+    private void record(UnitState lease, @Nullable UnitRow before, LoginAttempt attempt) {
+        long now = transaction.clockMillis();
         SessionList sessions = new SessionList(lease.row(), now);
         if (sessions.has(session -> session.isPending() && session.attempt() == attempt.attempt())) {
             return; // an earlier step of the same login in a pool group
@@ -184,12 +187,12 @@ final class LoginHandler {
         State state = before == null ? State.PENDING_CREATOR : State.PENDING;
         Binding binding = attempt.binding();
         if (before instanceof AllocationRow existing) {
-            Binding known = existing.usage().binding();
-            if (known == null) {
+            Binding existingBinding = existing.usage().binding();
+            if (existingBinding == null) {
                 sessions.inherit(existing);
                 state = State.PENDING_ADOPTER;
             } else if (attempt.line().isUnknown() && existing.usage().isInUse(now)) {
-                binding = known;
+                binding = existingBinding;
             }
         }
         sessions.add(new AccountingSession(
@@ -212,11 +215,11 @@ final class LoginHandler {
             return Accepted.UNCHANGED;
         }
         boolean changed = false;
-        for (UnitChange lease : draft.rowsOf(pool, command.subscriber())) {
-            if (!lease.isAllocated() || releases.settle(lease)) {
+        for (UnitState lease : transaction.rowsOf(pool, command.subscriber())) {
+            if (!lease.isAllocated() || bngReleases.applyCutoff(lease)) {
                 continue;
             }
-            SessionList sessions = new SessionList(lease.row(), draft.clockMillis());
+            SessionList sessions = new SessionList(lease.row(), transaction.clockMillis());
             AccountingSession login =
                     sessions.takeOldest(session -> session.isPending() && session.attempt() == command.attempt());
             if (login == null) {

@@ -45,41 +45,41 @@ final class PoolGroupBindingHandler {
     private static final long RETURN_OFFER_SECONDS = 30;
 
     private final Map<Integer, PoolState> pools;
-    private final SeatBook book;
-    private final BatchTransaction draft;
-    private final CommandDeduplicator replays;
-    private final AllocateHandler grants;
-    private final Renewals renewals;
-    private final ReleaseHandler endings;
+    private final BindingTable bindings;
+    private final BatchTransaction transaction;
+    private final CommandDeduplicator deduplicator;
+    private final AllocateHandler allocateHandler;
+    private final RenewHandler renewHandler;
+    private final ReleaseHandler releaseHandler;
 
     PoolGroupBindingHandler(
             Map<Integer, PoolState> pools,
-            SeatBook book,
-            BatchTransaction draft,
-            CommandDeduplicator replays,
-            AllocateHandler grants,
-            Renewals renewals,
-            ReleaseHandler endings) {
+            BindingTable bindings,
+            BatchTransaction transaction,
+            CommandDeduplicator deduplicator,
+            AllocateHandler allocateHandler,
+            RenewHandler renewHandler,
+            ReleaseHandler releaseHandler) {
         this.pools = pools;
-        this.book = book;
-        this.draft = draft;
-        this.replays = replays;
-        this.grants = grants;
-        this.renewals = renewals;
-        this.endings = endings;
+        this.bindings = bindings;
+        this.transaction = transaction;
+        this.deduplicator = deduplicator;
+        this.allocateHandler = allocateHandler;
+        this.renewHandler = renewHandler;
+        this.releaseHandler = releaseHandler;
     }
 
     Outcome decide(long commandId, SeatCommand command) {
         if (command instanceof TakeSeat take) {
-            Rejected outdated = outdated(take.group());
+            Rejected outdated = checkRevision(take.group());
             return outdated == null ? take(commandId, take) : outdated;
         } else if (command instanceof ClaimSeat claim) {
-            Rejected outdated = outdated(claim.group());
+            Rejected outdated = checkRevision(claim.group());
             return outdated == null ? claim(commandId, claim) : outdated;
         } else if (command instanceof KeepSeat keep) {
             return keep(commandId, keep, pools.get(keep.instance()));
         } else if (command instanceof LeaveSeat leave) {
-            return endings.withdraw(leave, pools.get(leave.instance()));
+            return releaseHandler.withdraw(leave, pools.get(leave.instance()));
         }
         return forget((ForgetClaim) command);
     }
@@ -87,14 +87,14 @@ final class PoolGroupBindingHandler {
     /**
      * Rejects a command with an old revision of the group, because it could miss an allocation in a newly added pool.
      */
-    private @Nullable Rejected outdated(GroupView group) {
-        int known = book.revision(group.group());
-        if (known > group.revision()) {
+    private @Nullable Rejected checkRevision(GroupView group) {
+        int storedRevision = bindings.revision(group.group());
+        if (storedRevision > group.revision()) {
             return Rejected.because(
                     Reason.POOL_CHANGED, "The pool group changed while the request was in flight. Try again.");
         }
-        if (known < group.revision()) {
-            book.revision(group.group(), group.revision());
+        if (storedRevision < group.revision()) {
+            bindings.revision(group.group(), group.revision());
         }
         return null;
     }
@@ -102,20 +102,20 @@ final class PoolGroupBindingHandler {
     /* --------------- in the home segment --------------- */
 
     private Outcome take(long commandId, TakeSeat take) {
-        List<PoolState> locals = locals(take.group());
-        PoolState pool = holding(locals, take.owner());
+        List<PoolState> localPools = localPools(take.group());
+        PoolState pool = poolWithAllocation(localPools, take.owner());
         if (pool != null) {
-            return isElsewhere(pool, take) ? has(pool, take.owner()) : give(commandId, take, pool);
+            return isElsewhere(pool, take) ? rejectAsHeld(pool, take.owner()) : allocate(commandId, take, pool);
         }
-        pool = answeredFrom(locals, commandId);
+        pool = poolOfFirstAttempt(localPools, commandId);
         if (pool != null) {
-            return give(commandId, take, pool);
+            return allocate(commandId, take, pool);
         }
-        Allocation claimed = book.claimed(take.group().group(), take.owner());
+        Allocation claimed = bindings.claimed(take.group().group(), take.owner());
         if (claimed != null) {
             return Accepted.of(false, claimed);
         }
-        pool = take.requested() == null ? returning(locals, take.owner()) : null;
+        pool = take.requested() == null ? poolToReturnTo(localPools, take.owner()) : null;
         pool = pool == null ? pools.get(take.target()) : pool;
         if (take.target() == 0 && pool == null) {
             return Rejected.because(
@@ -123,23 +123,23 @@ final class PoolGroupBindingHandler {
                     "Subscriber %s has no allocation in the pool group's home segment.",
                     take.owner().subscriber());
         }
-        return pool == null ? Refusals.unknownPool(take.target()) : give(commandId, take, pool);
+        return pool == null ? Rejections.unknownPool(take.target()) : allocate(commandId, take, pool);
     }
 
-    private List<PoolState> locals(GroupView group) {
-        List<PoolState> locals = new ArrayList<>(group.locals().size());
+    private List<PoolState> localPools(GroupView group) {
+        List<PoolState> localPools = new ArrayList<>(group.locals().size());
         for (int instance : group.locals()) {
             PoolState pool = pools.get(instance);
             if (pool != null && !pool.isSealed()) {
-                locals.add(pool);
+                localPools.add(pool);
             }
         }
-        return locals;
+        return localPools;
     }
 
-    private @Nullable PoolState holding(List<PoolState> locals, Identity owner) {
-        for (PoolState pool : locals) {
-            if (draft.find(pool, owner) != null) {
+    private @Nullable PoolState poolWithAllocation(List<PoolState> localPools, Identity holder) {
+        for (PoolState pool : localPools) {
+            if (transaction.find(pool, holder) != null) {
                 return pool;
             }
         }
@@ -147,9 +147,9 @@ final class PoolGroupBindingHandler {
     }
 
     /** Returns the first pool with a unit that the subscriber may return to, or null. */
-    private @Nullable PoolState returning(List<PoolState> locals, Identity owner) {
-        for (PoolState pool : locals) {
-            UnitChange last = draft.ofOwner(pool, owner);
+    private @Nullable PoolState poolToReturnTo(List<PoolState> localPools, Identity holder) {
+        for (PoolState pool : localPools) {
+            UnitState last = transaction.findIncludingHold(pool, holder);
             if (last != null && isReturnable(pool, last)) {
                 return pool;
             }
@@ -157,18 +157,18 @@ final class PoolGroupBindingHandler {
         return null;
     }
 
-    private static boolean isReturnable(PoolState pool, UnitChange last) {
+    private static boolean isReturnable(PoolState pool, UnitState last) {
         return !pool.terms().draining() && !pool.plan().isWithheld(last.unit());
     }
 
     /** Returns the pool that served an earlier attempt of this command and whose allocation has ended, or null. */
-    private @Nullable PoolState answeredFrom(List<PoolState> locals, long commandId) {
-        RecentRow.Entry known = replays.find(commandId);
-        if (known instanceof RecentRow.Repeated repeated) {
-            known = replays.find(repeated.firstCommandId());
+    private @Nullable PoolState poolOfFirstAttempt(List<PoolState> localPools, long commandId) {
+        RecentRow.Entry recorded = deduplicator.find(commandId);
+        if (recorded instanceof RecentRow.Repeated repeated) {
+            recorded = deduplicator.find(repeated.firstCommandId());
         }
-        RecentRow.Ended ended = endedOf(known);
-        for (PoolState pool : locals) {
+        RecentRow.Ended ended = endedOf(recorded);
+        for (PoolState pool : localPools) {
             if (ended != null && ended.instance() == pool.instance()) {
                 return pool;
             }
@@ -180,14 +180,14 @@ final class PoolGroupBindingHandler {
         return take.requested() != null && pool.plan().unit(take.requested()).isEmpty();
     }
 
-    private Outcome has(PoolState pool, Identity owner) {
-        return Refusals.holdsAnother(
-                Invariant.present(draft.find(pool, owner), "the allocation of %s is missing", owner));
+    private Outcome rejectAsHeld(PoolState pool, Identity holder) {
+        return Rejections.holdsAnother(
+                Invariant.present(transaction.find(pool, holder), "the allocation of %s is missing", holder));
     }
 
-    private Outcome give(long commandId, TakeSeat take, PoolState pool) {
+    private Outcome allocate(long commandId, TakeSeat take, PoolState pool) {
         return take.isOffer()
-                ? grants.offer(
+                ? allocateHandler.offer(
                         commandId,
                         new Command.Offer(
                                 pool.instance(),
@@ -197,7 +197,7 @@ final class PoolGroupBindingHandler {
                                 take.ttlSeconds(),
                                 take.attachment()),
                         pool)
-                : grants.allocate(
+                : allocateHandler.allocate(
                         commandId,
                         new Command.Allocate(
                                 pool.instance(),
@@ -214,67 +214,69 @@ final class PoolGroupBindingHandler {
         if (!claim.remembers()) {
             return claim(claim);
         }
-        RecentRow.Entry known = replays.find(commandId);
-        Allocation now = claim(claim) instanceof Accepted accepted
+        RecentRow.Entry stored = deduplicator.find(commandId);
+        Allocation current = claim(claim) instanceof Accepted accepted
                         && !accepted.allocations().isEmpty()
                 ? accepted.allocations().get(0)
                 : null;
-        if (!(known instanceof RecentRow.Repeated told)) {
-            if (now != null) {
-                replays.remember(new RecentRow.Repeated(commandId, now.commandId()));
+        if (!(stored instanceof RecentRow.Repeated earlier)) {
+            if (current != null) {
+                deduplicator.remember(new RecentRow.Repeated(commandId, current.commandId()));
             }
-            return now == null ? Accepted.UNCHANGED : Accepted.of(false, now);
+            return current == null ? Accepted.UNCHANGED : Accepted.of(false, current);
         }
-        Allocation then = now != null && now.commandId() == told.firstCommandId() ? now : ended(claim.group(), told);
-        return then == null
+        Allocation original = current != null && current.commandId() == earlier.firstCommandId()
+                ? current
+                : ended(claim.group(), earlier);
+        return original == null
                 ? Rejected.because(Reason.NO_SUCH_ALLOCATION, "The allocation that this request referred to has ended.")
-                : Accepted.of(false, then);
+                : Accepted.of(false, original);
     }
 
     /** Returns the ended allocation that an earlier attempt received, or null if this segment does not record it. */
-    private @Nullable Allocation ended(GroupView group, RecentRow.Repeated told) {
-        RecentRow.Ended ended = endedOf(replays.find(told.firstCommandId()));
+    private @Nullable Allocation ended(GroupView group, RecentRow.Repeated earlier) {
+        RecentRow.Ended ended = endedOf(deduplicator.find(earlier.firstCommandId()));
         PoolState pool = ended == null ? null : pools.get(ended.instance());
         boolean isLocal = ended != null && group.locals().contains(ended.instance());
         return pool == null || !isLocal || ended == null ? null : ended.row().toAllocation(pool.entry(), ended.unit());
     }
 
-    private static RecentRow.@Nullable Ended endedOf(RecentRow.@Nullable Entry known) {
-        if (known instanceof RecentRow.Released released) {
+    private static RecentRow.@Nullable Ended endedOf(RecentRow.@Nullable Entry recorded) {
+        if (recorded instanceof RecentRow.Released released) {
             return released.ended();
         }
-        return known instanceof RecentRow.Expired expired ? expired.ended() : null;
+        return recorded instanceof RecentRow.Expired expired ? expired.ended() : null;
     }
 
     private Outcome claim(ClaimSeat claim) {
-        PoolState pool = holding(locals(claim.group()), claim.owner());
-        UnitChange held = pool == null ? null : draft.find(pool, claim.owner());
-        if (held != null) {
-            return Accepted.of(false, held.allocation());
+        PoolState pool = poolWithAllocation(localPools(claim.group()), claim.owner());
+        UnitState unitState = pool == null ? null : transaction.find(pool, claim.owner());
+        if (unitState != null) {
+            return Accepted.of(false, unitState.allocation());
         }
-        Allocation known = book.claimed(claim.group().group(), claim.owner());
+        Allocation stored = bindings.claimed(claim.group().group(), claim.owner());
         Allocation next = claim.next();
         Holding wanted = next == null ? null : Holding.of(next);
-        if (known != null
-                && (Holding.of(known).equals(wanted) || !Holding.of(known).equals(claim.expected()))) {
-            return Accepted.of(false, known);
+        if (stored != null
+                && (Holding.of(stored).equals(wanted) || !Holding.of(stored).equals(claim.expected()))) {
+            return Accepted.of(false, stored);
         }
-        if (known == null && (claim.expected() != null || next == null)) {
+        if (stored == null && (claim.expected() != null || next == null)) {
             return Accepted.UNCHANGED;
         }
         if (next != null && !next.owner().equals(claim.owner())) {
-            return Refusals.invalid("subscriber_id", "does not match the holder of the claimed allocation");
+            return Rejections.invalid("subscriber_id", "does not match the holder of the claimed allocation");
         }
-        book.claim(claim.group().group(), claim.owner(), next);
+        bindings.claim(claim.group().group(), claim.owner(), next);
         return next == null ? Accepted.CHANGED : Accepted.of(true, next);
     }
 
     private Outcome forget(ForgetClaim forget) {
-        Allocation known = book.claimed(forget.group(), forget.owner());
-        if (known == null || !Holding.of(known).equals(forget.expected())) {
+        Allocation claimed = bindings.claimed(forget.group(), forget.owner());
+        if (claimed == null || !Holding.of(claimed).equals(forget.expected())) {
             return Accepted.UNCHANGED;
         }
-        book.claim(forget.group(), forget.owner(), null);
+        bindings.claim(forget.group(), forget.owner(), null);
         return Accepted.CHANGED;
     }
 
@@ -282,58 +284,60 @@ final class PoolGroupBindingHandler {
 
     private Outcome keep(long commandId, KeepSeat keep, @Nullable PoolState pool) {
         if (pool == null) {
-            return Refusals.unknownPool(keep.instance());
+            return Rejections.unknownPool(keep.instance());
         }
         if (pool.isSealed()) {
-            return Refusals.sealed(pool);
+            return Rejections.sealed(pool);
         }
-        UnitChange held = draft.ofOwner(pool, keep.owner());
-        if (held != null && held.isAllocated()) {
-            if (held.row().causalLength() == keep.generation()) {
-                return goOn(commandId, keep, held);
+        UnitState unitState = transaction.findIncludingHold(pool, keep.owner());
+        if (unitState != null && unitState.isAllocated()) {
+            if (unitState.row().causalLength() == keep.generation()) {
+                return extend(commandId, keep, unitState);
             }
             return keep.mayReturn() // the caller claims it: it may be an offer that was not claimed in time
-                    ? Accepted.of(false, held.allocation())
-                    : Refusals.generationChanged(pool, keep.owner(), keep.generation());
+                    ? Accepted.of(false, unitState.allocation())
+                    : Rejections.generationChanged(pool, keep.owner(), keep.generation());
         }
-        if (replays.find(commandId) != null) {
+        if (deduplicator.find(commandId) != null) {
             return offer(commandId, keep, pool); // replays the first outcome
         }
-        return held != null && keep.mayReturn() && isReturnable(pool, held)
+        return unitState != null && keep.mayReturn() && isReturnable(pool, unitState)
                 ? offer(keep.returnId(), keep, pool)
-                : Refusals.nothingHeld(pool, keep.owner(), null);
+                : Rejections.noAllocation(pool, keep.owner(), null);
     }
 
     /** Extends the claimed allocation. An offer request extends only an offer; any other request also confirms it. */
-    private Outcome goOn(long commandId, KeepSeat keep, UnitChange held) {
-        RecentRow.Entry known = replays.find(commandId);
-        boolean isOffer = held.row().stage().isOffer();
-        boolean isRepetition = known instanceof RecentRow.Repeated repeated
-                && repeated.firstCommandId() == held.row().commandId()
+    private Outcome extend(long commandId, KeepSeat keep, UnitState unitState) {
+        RecentRow.Entry recorded = deduplicator.find(commandId);
+        boolean isOffer = unitState.row().stage().isOffer();
+        boolean isRepetition = recorded instanceof RecentRow.Repeated repeated
+                && repeated.firstCommandId() == unitState.row().commandId()
                 && (keep.isOffer() || !isOffer);
         if (isRepetition) {
-            return Accepted.of(false, held.allocation());
+            return Accepted.of(false, unitState.allocation());
         }
-        long poolTtl = AllocateHandler.poolTtl(held.pool());
-        String problem = keep.isOffer() ? null : LeaseTerms.problem(keep.type(), keep.ttlSeconds(), poolTtl);
+        long poolTtl = AllocateHandler.poolTtl(unitState.pool());
+        String problem = keep.isOffer() ? null : RequestedLease.validate(keep.type(), keep.ttlSeconds(), poolTtl);
         if (problem != null) {
-            return Refusals.invalid("ttl_seconds", problem);
+            return Rejections.invalid("ttl_seconds", problem);
         }
         if (!keep.isOffer()) {
-            LeaseTerms terms = LeaseTerms.of(keep.type(), keep.ttlSeconds(), poolTtl);
-            renewals.extend(held, terms, Stage.ACTIVE, keep.attachment());
+            RequestedLease terms = RequestedLease.of(keep.type(), keep.ttlSeconds(), poolTtl);
+            renewHandler.extend(unitState, terms, Stage.ACTIVE, keep.attachment());
         } else if (isOffer) {
-            LeaseTerms terms = LeaseTerms.ofOffer(keep.ttlSeconds(), held.pool().terms());
-            renewals.extend(held, terms, held.row().stage(), keep.attachment());
+            RequestedLease terms =
+                    RequestedLease.ofOffer(keep.ttlSeconds(), unitState.pool().terms());
+            renewHandler.extend(unitState, terms, unitState.row().stage(), keep.attachment());
         }
-        if (known == null) {
-            replays.remember(new RecentRow.Repeated(commandId, held.row().commandId()));
+        if (recorded == null) {
+            deduplicator.remember(
+                    new RecentRow.Repeated(commandId, unitState.row().commandId()));
         }
-        return Accepted.of(false, held.allocation());
+        return Accepted.of(false, unitState.allocation());
     }
 
     private Outcome offer(long commandId, KeepSeat keep, PoolState pool) {
-        return grants.offer(
+        return allocateHandler.offer(
                 commandId,
                 new Command.Offer(
                         keep.instance(), keep.owner(), keep.mac(), null, RETURN_OFFER_SECONDS, keep.attachment()),

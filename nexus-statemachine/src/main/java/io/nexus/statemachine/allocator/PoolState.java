@@ -34,18 +34,18 @@ final class PoolState {
     /** The bitmap that is searched for a free unit. Withheld, allocated, held and reserved units are taken. */
     private UnitBitmap units;
 
-    private final RoaringBitmap given = new RoaringBitmap();
-    private final HoldIndex leftovers = new HoldIndex();
-    private final Reservations reservations = new Reservations();
+    private final RoaringBitmap allocatedUnits = new RoaringBitmap();
+    private final HoldIndex holds = new HoldIndex();
+    private final ReservationIndex reservations = new ReservationIndex();
     private final RoaringBitmap reserved = new RoaringBitmap();
-    private final GatewaySessions sessions = new GatewaySessions();
+    private final GatewayIdIndex gatewayIds = new GatewayIdIndex();
     private final BngIndex bngs = new BngIndex();
     private long allocated;
     private boolean sealed;
     private int floor;
     private long cursor;
     private int crossed;
-    private boolean filling;
+    private boolean restoring;
     private byte @Nullable [] storedCounters;
 
     /** Throws IllegalArgumentException for an invalid pool, which the catalogue should have rejected. */
@@ -54,7 +54,7 @@ final class PoolState {
         this.plan = AddressPlan.of(entry.spec());
         this.units = UnitBitmap.of(plan);
         this.sealed = sealed;
-        leftovers.withhold(plan);
+        holds.withhold(plan);
     }
 
     /**
@@ -64,13 +64,13 @@ final class PoolState {
      *
      * @param next a revision of the same instance, in which the units have the same indexes
      */
-    void amend(PoolEntry next) {
+    void update(PoolEntry next) {
         plan = AddressPlan.of(next.spec()); // an invalid pool throws before any change
         entry = next;
         units = UnitBitmap.of(plan);
-        leftovers.withhold(plan);
+        holds.withhold(plan);
         cursor = cursor < plan.unitCount() ? cursor : 0;
-        for (RoaringBitmap taken : List.of(given, leftovers.units(), reserved)) {
+        for (RoaringBitmap taken : List.of(allocatedUnits, holds.units(), reserved)) {
             taken.forEach((int unit) -> occupy(unit & UNSIGNED));
         }
     }
@@ -105,18 +105,18 @@ final class PoolState {
     }
 
     /** Returns the live bitmap of allocated units, which the caller must not modify. */
-    RoaringBitmap given() {
-        return given;
+    RoaringBitmap allocatedUnits() {
+        return allocatedUnits;
     }
 
     /** Returns the units that are on hold or quarantined. */
-    HoldIndex leftovers() {
-        return leftovers;
+    HoldIndex holds() {
+        return holds;
     }
 
     /** Returns the allocated units by gateway id, and the pending cutoffs. */
-    GatewaySessions sessions() {
-        return sessions;
+    GatewayIdIndex gatewayIds() {
+        return gatewayIds;
     }
 
     BngIndex bngs() {
@@ -124,12 +124,12 @@ final class PoolState {
     }
 
     boolean isAllocated(long unit) {
-        return isInside(unit) && given.contains((int) unit);
+        return isInside(unit) && allocatedUnits.contains((int) unit);
     }
 
     /** Returns true if the unit has a former row, which means that it is on hold or quarantined. */
     boolean isFormer(long unit) {
-        return isInside(unit) && leftovers.contains(unit);
+        return isInside(unit) && holds.contains(unit);
     }
 
     boolean isInside(long unit) {
@@ -155,7 +155,7 @@ final class PoolState {
     }
 
     /** Raises the floor for an imported allocation, so that the floor covers its generation. */
-    void hearOf(int causalLength) {
+    void raiseFloor(int causalLength) {
         floor = Math.max(floor, Math.min(causalLength - 1, FLOOR_MAX));
     }
 
@@ -167,20 +167,20 @@ final class PoolState {
     /**
      * Marks a free, held or quarantined unit as allocated.
      *
-     * @param left the unit's former row, or null if it is free
-     * @param inTurn the pool's policy chose the unit, so the ROTATE cursor moves past it
+     * @param former the unit's former row, or null if it is free
+     * @param advancesCursor the pool's policy chose the unit, so the ROTATE cursor moves past it
      */
-    void take(long unit, @Nullable FormerRow left, boolean inTurn) {
+    void allocate(long unit, @Nullable FormerRow former, boolean advancesCursor) {
         Invariant.check(!sealed, "sealed pool %d cannot allocate", instance());
-        if (left != null) {
-            leftovers.remove(unit, left);
+        if (former != null) {
+            holds.remove(unit, former);
         } else {
             Invariant.check(!isAllocated(unit) && !isFormer(unit), "unit %d is already taken", unit);
         }
         occupy(unit);
-        given.add((int) unit);
+        allocatedUnits.add((int) unit);
         allocated++;
-        if (inTurn && terms().policy() == AllocPolicy.ROTATE) {
+        if (advancesCursor && terms().policy() == AllocPolicy.ROTATE) {
             cursor = unit + 1 == units.units() ? 0 : unit + 1;
         }
     }
@@ -189,18 +189,18 @@ final class PoolState {
      * Marks an allocation as ended.
      *
      * @param causalLength the allocation's generation
-     * @param left the row that keeps the unit on hold or in quarantine; null frees the unit
+     * @param former the row that keeps the unit on hold or in quarantine; null frees the unit
      */
-    void end(long unit, int causalLength, @Nullable FormerRow left) {
-        Invariant.check(isPossible(causalLength), "causal length %d does not fit floor %d", causalLength, floor);
+    void end(long unit, int causalLength, @Nullable FormerRow former) {
+        Invariant.check(isValidGeneration(causalLength), "causal length %d does not fit floor %d", causalLength, floor);
         Invariant.check(isAllocated(unit), "unit %d is already free", unit);
         floor = Math.max(floor, causalLength + 1);
-        given.remove((int) unit);
+        allocatedUnits.remove((int) unit);
         allocated--;
-        if (left == null) {
+        if (former == null) {
             vacate(unit);
         } else {
-            leftovers.add(unit, left);
+            holds.add(unit, former);
         }
     }
 
@@ -214,7 +214,7 @@ final class PoolState {
     /** Makes the unit free, unless it is still allocated, held, reserved or withheld. */
     private void vacate(long unit) {
         int bit = (int) unit;
-        boolean isKept = given.contains(bit) || leftovers.contains(unit) || reserved.contains(bit);
+        boolean isKept = allocatedUnits.contains(bit) || holds.contains(unit) || reserved.contains(bit);
         if (!isKept && !plan.isWithheld(unit)) {
             units.clear(unit);
         }
@@ -223,12 +223,12 @@ final class PoolState {
     /**
      * Returns the unit that is reserved for the client, or {@link UnitBitmap#NONE} if there is none or it is withheld.
      */
-    long reservedFor(Identity owner, byte[] mac) {
-        long unit = reservations.of(owner, mac);
+    long reservedFor(Identity holder, byte[] mac) {
+        long unit = reservations.unitOf(holder, mac);
         return unit == UnitBitmap.NONE || plan.isWithheld(unit) ? UnitBitmap.NONE : unit;
     }
 
-    Reservations reservations() {
+    ReservationIndex reservations() {
         return reservations;
     }
 
@@ -250,28 +250,28 @@ final class PoolState {
      *
      * @param after the new row; null frees the unit
      */
-    void change(long unit, FormerRow before, @Nullable FormerRow after) {
-        leftovers.remove(unit, before);
+    void replaceFormer(long unit, FormerRow before, @Nullable FormerRow after) {
+        holds.remove(unit, before);
         if (after == null) {
             vacate(unit);
         } else {
-            leftovers.add(unit, after);
+            holds.add(unit, after);
         }
     }
 
     /** Returns a snapshot of the range of units that starts at {@code first}. */
-    Belief belief(long first) {
-        long end = Math.min(units.units(), first + Belief.UNITS);
+    Belief snapshot(long first) {
+        long end = Math.min(units.units(), first + Belief.UNITS_MAX);
         return new Belief(
                 instance(),
                 entry.revision(),
                 sealed,
                 first,
                 end,
-                units.part(first, end),
-                Belief.part(given, first, end),
-                Belief.part(leftovers.units(), first, end),
-                Belief.part(reserved, first, end),
+                units.copyRange(first, end),
+                Belief.copyRange(allocatedUnits, first, end),
+                Belief.copyRange(holds.units(), first, end),
+                Belief.copyRange(reserved, first, end),
                 units.isSearchable(first, end),
                 counters());
     }
@@ -279,68 +279,70 @@ final class PoolState {
     /* --------------- rows --------------- */
 
     /** Loads a stored allocation row. */
-    void found(long unit, AllocationRow row) {
+    void load(long unit, AllocationRow row) {
         int causalLength = row.causalLength();
         Invariant.check(!sealed, "unit %d is allocated in sealed pool %d", unit, instance());
         Invariant.check(isInside(unit), "unit %d is not in pool %d", unit, instance());
-        Invariant.check(isPossible(causalLength), "causal length %d does not fit floor %d", causalLength, floor);
+        Invariant.check(isValidGeneration(causalLength), "causal length %d does not fit floor %d", causalLength, floor);
         occupy(unit);
-        given.add((int) unit);
+        allocatedUnits.add((int) unit);
         allocated++;
-        sessions.changed(unit, null, row);
+        gatewayIds.changed(unit, null, row);
         bngs.changed(unit, null, row);
     }
 
     /** Adds a former row for a unit that has no row yet. */
-    void found(long unit, FormerRow left) {
+    void load(long unit, FormerRow former) {
         Invariant.check(isInside(unit), "unit %d is not in pool %d", unit, instance());
-        Invariant.check(left.causalLength() <= floor, "causal length %d is above floor %d", left.causalLength(), floor);
+        Invariant.check(
+                former.causalLength() <= floor, "causal length %d is above floor %d", former.causalLength(), floor);
         occupy(unit);
-        leftovers.add(unit, left);
+        holds.add(unit, former);
     }
 
     /** Loads a stored reservation. Reservations are loaded after the rows of the units. */
-    void found(long unit, Claimant claimant) {
+    void load(long unit, Claimant claimant) {
         Invariant.check(isInside(unit), "unit %d is not in pool %d", unit, instance());
         reserve(unit, claimant);
     }
 
-    private boolean isPossible(int causalLength) {
+    private boolean isValidGeneration(int causalLength) {
         return (causalLength & 1) == 1 && causalLength <= floor + 1;
     }
 
     /** Loads the stored counters row. */
-    void found(CountersRow counters) {
+    void load(CountersRow counters) {
         Invariant.check(storedCounters == null, "pool %d has two counters rows", instance());
         Invariant.check(
                 counters.size() == plan.allocatable() && counters.cursor() < plan.unitCount(),
                 "the counters of pool %d do not match its size: %s",
                 instance(),
                 counters);
-        goOn(counters.floor(), counters.cursor(), counters.crossed());
+        setCounters(counters.floor(), counters.cursor(), counters.crossed());
         storedCounters = counters.encode();
     }
 
     /** Sets the floor, cursor and crossed threshold from stored or backed-up counters. The pool must still be empty. */
-    void goOn(int nextFloor, long nextCursor, int nextCrossed) {
+    void setCounters(int nextFloor, long nextCursor, int nextCrossed) {
         floor = nextFloor;
         cursor = nextCursor < plan.unitCount() ? nextCursor : 0;
         crossed = nextCrossed;
     }
 
     CountersRow counters() {
-        long leaving = Shrinking.leaving(this);
-        return new CountersRow(floor, cursor, allocated, plan.allocatable(), leftovers.count(), crossed, leaving);
+        long leaving = ShrinkHandler.countOutside(this);
+        return new CountersRow(floor, cursor, allocated, plan.allocatable(), holds.count(), crossed, leaving);
     }
 
-    void fill(boolean isFilling) { // during a restore, the backup's crossed threshold stays
-        filling = isFilling;
+    void setRestoring(boolean isRestoring) { // during a restore, the backup's crossed threshold stays
+        restoring = isRestoring;
     }
 
     /** Updates the crossed utilization threshold at the end of a batch. */
-    void settle() {
-        crossed =
-                filling ? crossed : terms().thresholds().crossed(crossed, Shrinking.staying(this), plan.allocatable());
+    void updateCrossedThreshold() {
+        crossed = restoring
+                ? crossed
+                : terms().thresholds().crossed(crossed, ShrinkHandler.countInside(this), plan.allocatable());
     }
 
     /** Checks that the loaded rows agree with the loaded counters. */
@@ -351,7 +353,7 @@ final class PoolState {
                 "pool %d has %d allocations and %d former rows, which contradicts its counters",
                 instance(),
                 allocated(),
-                leftovers.count());
+                holds.count());
     }
 
     /** Returns the last stored counters row, or null if none has been stored. */

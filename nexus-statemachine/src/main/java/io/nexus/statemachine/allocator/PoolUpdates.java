@@ -45,24 +45,24 @@ final class PoolUpdates {
     void put(PoolState pool, boolean sealed, long clockMillis) {
         change(
                 pool,
-                known -> known == null
+                current -> current == null
                         ? new PoolRow(pool.entry(), sealed)
-                        : known.become(pool.entry(), sealed, clockMillis));
+                        : current.become(pool.entry(), sealed, clockMillis));
     }
 
     /** Records that the pool's history may lack entries that ended before this time. */
-    void forget(PoolState pool, long beforeMillis) {
+    void markHistoryIncomplete(PoolState pool, long beforeMillis) {
         change(
                 pool,
-                known -> Invariant.present(known, "pool %d has no row", pool.instance())
+                current -> Invariant.present(current, "pool %d has no row", pool.instance())
                         .forgetting(beforeMillis));
     }
 
     private void change(PoolState pool, Function<@Nullable PoolRow, PoolRow> change) {
         PoolUpdate earlier = pools.get(pool.instance());
         byte[] before = earlier != null ? earlier.before : rows.get(RowKeys.pool(pool.instance()));
-        PoolRow known = earlier != null ? earlier.after : before == null ? null : PoolRow.decode(before);
-        pools.put(pool.instance(), new PoolUpdate(before, change.apply(known)));
+        PoolRow current = earlier != null ? earlier.after : before == null ? null : PoolRow.decode(before);
+        pools.put(pool.instance(), new PoolUpdate(before, change.apply(current)));
         touch(pool);
     }
 
@@ -89,7 +89,7 @@ final class PoolUpdates {
         pools.forEach((instance, update) ->
                 updates.add(new RowUpdate(RowKeys.pool(instance), update.before, update.after.encode())));
         for (PoolState pool : touched.values()) {
-            pool.settle();
+            pool.updateCrossedThreshold();
             byte[] before = pool.storedCounters();
             byte[] after = pool.counters().encode();
             if (before == null || !Arrays.equals(before, after)) {
@@ -101,11 +101,11 @@ final class PoolUpdates {
     }
 
     private static void addCutoffs(PoolState pool, List<RowUpdate> updates) {
-        byte[] before = pool.sessions().stored();
-        byte[] after = pool.sessions().encoded();
+        byte[] before = pool.gatewayIds().stored();
+        byte[] after = pool.gatewayIds().encoded();
         if (!Arrays.equals(before, after)) {
             updates.add(new RowUpdate(RowKeys.cutoffs(pool.instance()), before, after));
-            pool.sessions().stored(after);
+            pool.gatewayIds().stored(after);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.Deque;
  */
 final class RecentCommands {
     /** The minimum time for which an id is kept, by the state machine's clock, unless there are too many ids. */
-    static final long KEEP_MILLIS = DedupCommand.WINDOW_MILLIS_MAX;
+    static final long RETENTION_MILLIS = DedupCommand.WINDOW_MILLIS_MAX;
 
     /** The most ids that a segment keeps. The oldest are evicted first. */
     static final int COMMANDS_MAX = 262_144;
@@ -29,8 +29,8 @@ final class RecentCommands {
      */
     private static final int ROW_COMMANDS_BOUND = 65_536;
 
-    private final LongTable stepOfCommand = new LongTable();
-    private final Deque<RecentStep> steps = new ArrayDeque<>();
+    private final LongTable seqOfCommand = new LongTable();
+    private final Deque<RowSummary> rows = new ArrayDeque<>();
     private long remembered;
 
     /** Ids up to this time may have been evicted for lack of room; 0: none. */
@@ -41,11 +41,11 @@ final class RecentCommands {
      *
      * @param commands the number of command ids in the row
      */
-    private record RecentStep(long seq, long clockMillis, int commands) {}
+    private record RowSummary(long seq, long clockMillis, int commands) {}
 
     void clear() {
-        stepOfCommand.clear();
-        steps.clear();
+        seqOfCommand.clear();
+        rows.clear();
         remembered = 0;
         evictedUntilMillis = 0;
     }
@@ -53,33 +53,35 @@ final class RecentCommands {
     /** Every id that was applied less than this many milliseconds ago is remembered. Any thread. */
     long windowMillis(long clockMillis) {
         long evictedUntil = evictedUntilMillis;
-        return evictedUntil == 0 ? KEEP_MILLIS : Math.max(0, Math.min(KEEP_MILLIS, clockMillis - evictedUntil));
+        return evictedUntil == 0
+                ? RETENTION_MILLIS
+                : Math.max(0, Math.min(RETENTION_MILLIS, clockMillis - evictedUntil));
     }
 
     /** Uses only the remaining rows, so a reloaded replica computes the same window. */
     private void updateWindow() {
-        evictedUntilMillis = remembered > COMMANDS_MAX - ROW_COMMANDS_BOUND ? steps.getFirst().clockMillis : 0;
+        evictedUntilMillis = remembered > COMMANDS_MAX - ROW_COMMANDS_BOUND ? rows.getFirst().clockMillis : 0;
     }
 
     /** Returns the seq of the RECENT row that contains the command id, or 0 if none does. */
-    long stepOf(long commandId) {
-        return stepOfCommand.get(commandId);
+    long seqOf(long commandId) {
+        return seqOfCommand.get(commandId);
     }
 
     /** Adds a RECENT row. Rows must be added in ascending order of seq. */
     void add(long seq, RecentRow row) {
         Invariant.check(
-                seq > 0 && (steps.isEmpty() || steps.getLast().seq < seq),
+                seq > 0 && (rows.isEmpty() || rows.getLast().seq < seq),
                 "the RECENT row of seq %d is out of order",
                 seq);
         int commands = 0;
         for (RecentRow.Entry entry : row.entries()) {
             for (long id : entry.commandIds()) {
-                stepOfCommand.put(id, seq);
+                seqOfCommand.put(id, seq);
                 commands++;
             }
         }
-        steps.addLast(new RecentStep(seq, row.clockMillis(), commands));
+        rows.addLast(new RowSummary(seq, row.clockMillis(), commands));
         remembered += commands;
         updateWindow();
     }
@@ -90,23 +92,23 @@ final class RecentCommands {
      *
      * @param droppedAlready the number of rows that this batch has evicted
      */
-    long forgettable(long clockMillis, int droppedAlready) {
-        RecentStep oldest = steps.peekFirst();
-        if (oldest == null || steps.size() == 1) {
+    long nextToEvict(long clockMillis, int droppedAlready) {
+        RowSummary oldest = rows.peekFirst();
+        if (oldest == null || rows.size() == 1) {
             return 0;
         }
-        boolean tooOld = clockMillis - oldest.clockMillis >= KEEP_MILLIS && droppedAlready < DROPPED_PER_BATCH_MAX;
+        boolean tooOld = clockMillis - oldest.clockMillis >= RETENTION_MILLIS && droppedAlready < DROPPED_PER_BATCH_MAX;
         return tooOld || remembered > COMMANDS_MAX ? oldest.seq : 0;
     }
 
     /** Evicts the oldest row, which the caller passes in. */
-    void forget(long seq, RecentRow row) {
-        RecentStep oldest = steps.pollFirst();
+    void evict(long seq, RecentRow row) {
+        RowSummary oldest = rows.pollFirst();
         Invariant.check(oldest != null && oldest.seq == seq, "the RECENT row of seq %d is not the oldest", seq);
         int commands = 0;
         for (RecentRow.Entry entry : row.entries()) {
             for (long id : entry.commandIds()) {
-                stepOfCommand.remove(id, seq);
+                seqOfCommand.remove(id, seq);
                 commands++;
             }
         }

@@ -26,60 +26,60 @@ import org.jspecify.annotations.Nullable;
 final class ReleaseHandler {
     private static final byte[] NOTHING = new byte[0];
     /** Fingerprint suffixes for a command that was rejected for its generation, and for a decline. */
-    private static final int CHANGED = 1;
+    private static final int TAG_GENERATION_CHANGED = 1;
 
-    private static final int DECLINES = 2;
+    private static final int TAG_DECLINE = 2;
     /** The fingerprint tag that precedes a gateway id. */
-    private static final int AT = 3;
+    private static final int TAG_GATEWAY = 3;
 
-    private final BatchTransaction draft;
-    private final CommandDeduplicator replays;
+    private final BatchTransaction transaction;
+    private final CommandDeduplicator deduplicator;
 
-    ReleaseHandler(BatchTransaction draft, CommandDeduplicator replays) {
-        this.draft = draft;
-        this.replays = replays;
+    ReleaseHandler(BatchTransaction transaction, CommandDeduplicator deduplicator) {
+        this.transaction = transaction;
+        this.deduplicator = deduplicator;
     }
 
     /* --------------- release and decline --------------- */
 
     Outcome release(long commandId, Release command, @Nullable PoolState pool) {
-        return end(commandId, call(command), pool);
+        return end(commandId, toRequest(command), pool);
     }
 
     Outcome decline(long commandId, Decline command, @Nullable PoolState pool) {
-        return end(commandId, call(command), pool);
+        return end(commandId, toRequest(command), pool);
     }
 
-    private static Call call(Release command) {
-        return new Call(
+    private static Request toRequest(Release command) {
+        return new Request(
                 command.instance(), command.owner(), command.prefix(), command.generation(), command.gateway(), false);
     }
 
-    private static Call call(Decline command) {
-        return new Call(
+    private static Request toRequest(Decline command) {
+        return new Request(
                 command.instance(), command.owner(), command.prefix(), command.generation(), command.gateway(), true);
     }
 
     /** The common fields of a Release or Decline command. */
-    private record Call(
-            int instance, Identity owner, @Nullable Prefix prefix, int generation, String gateway, boolean declines) {
-        boolean names(Allocation allocation) {
-            boolean isThis = prefix == null || prefix.equals(allocation.prefix());
-            return isThis && allocation.attachment().mayBeAt(gateway);
+    private record Request(
+            int instance, Identity holder, @Nullable Prefix prefix, int generation, String gateway, boolean declines) {
+        boolean matches(Allocation allocation) {
+            boolean isSamePrefix = prefix == null || prefix.equals(allocation.prefix());
+            return isSamePrefix && allocation.attachment().mayBeAt(gateway);
         }
 
-        Outcome nothingHeld(PoolState pool) {
+        Outcome noAllocation(PoolState pool) {
             return gateway.isEmpty()
-                    ? Refusals.nothingHeld(pool, owner, prefix)
-                    : Refusals.nothingHeldAt(pool, owner, gateway);
+                    ? Rejections.noAllocation(pool, holder, prefix)
+                    : Rejections.noAllocationAt(pool, holder, gateway);
         }
 
-        int body() {
+        int fingerprint() {
             return digest(bytes());
         }
 
-        int changedBody() {
-            return digest(bytes().u8(CHANGED));
+        int generationChangedFingerprint() {
+            return digest(bytes().u8(TAG_GENERATION_CHANGED));
         }
 
         private static int digest(ByteWriter bytes) {
@@ -89,9 +89,9 @@ final class ReleaseHandler {
         private ByteWriter bytes() {
             ByteWriter bytes = new ByteWriter(128);
             bytes.u32(instance & 0xffff_ffffL)
-                    .string(owner.subscriber())
-                    .bytes(owner.duid())
-                    .u32(owner.iaid() & 0xffff_ffffL);
+                    .string(holder.subscriber())
+                    .bytes(holder.duid())
+                    .u32(holder.iaid() & 0xffff_ffffL);
             if (prefix != null) {
                 bytes.u64(prefix.hi()).u64(prefix.lo()).u8(prefix.length());
             }
@@ -99,79 +99,84 @@ final class ReleaseHandler {
                 bytes.u32(generation);
             }
             if (!gateway.isEmpty()) {
-                bytes.u8(AT).string(gateway);
+                bytes.u8(TAG_GATEWAY).string(gateway);
             }
-            return declines ? bytes.u8(DECLINES) : bytes;
+            return declines ? bytes.u8(TAG_DECLINE) : bytes;
         }
     }
 
-    private Outcome end(long commandId, Call call, @Nullable PoolState pool) {
+    private Outcome end(long commandId, Request request, @Nullable PoolState pool) {
         if (pool == null) {
-            return Refusals.unknownPool(call.instance);
+            return Rejections.unknownPool(request.instance);
         }
-        RecentRow.Entry known = replays.find(commandId);
-        if (known != null) {
-            return again(commandId, known, call, pool);
+        RecentRow.Entry recorded = deduplicator.find(commandId);
+        if (recorded != null) {
+            return replay(commandId, recorded, request, pool);
         }
         if (pool.isSealed()) {
-            return Refusals.sealed(pool);
+            return Rejections.sealed(pool);
         }
-        if (call.prefix != null && pool.plan().unit(call.prefix).isEmpty()) {
-            return Refusals.notOfPool(pool, call.prefix);
+        if (request.prefix != null && pool.plan().unit(request.prefix).isEmpty()) {
+            return Rejections.notInPool(pool, request.prefix);
         }
-        UnitChange held = draft.find(pool, call.owner);
-        if (held == null || !call.names(held.allocation())) {
-            replays.remember(new RecentRow.Refused(commandId, call.body()));
-            return call.nothingHeld(pool);
+        UnitState unitState = transaction.find(pool, request.holder);
+        if (unitState == null || !request.matches(unitState.allocation())) {
+            deduplicator.remember(new RecentRow.Refused(commandId, request.fingerprint()));
+            return request.noAllocation(pool);
         }
-        if (held.row().commandId() == commandId) {
-            return Refusals.idReused("the allocation");
+        if (unitState.row().commandId() == commandId) {
+            return Rejections.idReused("the allocation");
         }
-        if (!held.isOf(call.generation)) {
-            replays.remember(new RecentRow.Refused(commandId, call.changedBody()));
-            return Refusals.generationChanged(pool, call.owner, call.generation);
+        if (!unitState.matchesGeneration(request.generation)) {
+            deduplicator.remember(new RecentRow.Refused(commandId, request.generationChangedFingerprint()));
+            return Rejections.generationChanged(pool, request.holder, request.generation);
         }
-        Allocation allocation = held.allocation();
-        replays.remember(new RecentRow.Released(commandId, call.body(), held.ended()));
-        if (call.declines) {
-            draft.end(held, Remains.declined(pool.terms(), held.row(), draft), EndReason.DECLINED);
+        Allocation allocation = unitState.allocation();
+        deduplicator.remember(new RecentRow.Released(commandId, request.fingerprint(), unitState.ended()));
+        if (request.declines) {
+            transaction.end(
+                    unitState, Remains.declined(pool.terms(), unitState.row(), transaction), EndReason.DECLINED);
         } else {
-            draft.end(held, Remains.released(held, draft.clockMillis(), draft), EndReason.RELEASED);
+            transaction.end(
+                    unitState, Remains.released(unitState, transaction.clockMillis(), transaction), EndReason.RELEASED);
         }
         return Accepted.of(true, allocation);
     }
 
-    private static Outcome again(long commandId, RecentRow.Entry known, Call call, PoolState pool) {
-        if (known instanceof RecentRow.Released released
+    private static Outcome replay(long commandId, RecentRow.Entry recorded, Request request, PoolState pool) {
+        if (recorded instanceof RecentRow.Released released
                 && released.commandId() == commandId
-                && released.body() == call.body()
-                && released.ended().instance() == call.instance) {
+                && released.body() == request.fingerprint()
+                && released.ended().instance() == request.instance) {
             RecentRow.Ended ended = released.ended();
             return Accepted.of(true, ended.row().toAllocation(pool.entry(), ended.unit()));
         }
-        if (known instanceof RecentRow.Refused refused && refused.body() == call.body()) {
-            return call.nothingHeld(pool);
+        if (recorded instanceof RecentRow.Refused refused && refused.body() == request.fingerprint()) {
+            return request.noAllocation(pool);
         }
-        if (known instanceof RecentRow.Refused refused && refused.body() == call.changedBody()) {
-            return Refusals.generationChanged(pool, call.owner, call.generation);
+        if (recorded instanceof RecentRow.Refused refused && refused.body() == request.generationChangedFingerprint()) {
+            return Rejections.generationChanged(pool, request.holder, request.generation);
         }
-        return Refusals.idReused("another request");
+        return Rejections.idReused("another request");
     }
 
     /** Returns the fingerprint of a release. It is part of the stored format, so its test vectors must never change. */
-    static int body(Release command) {
-        return call(command).body();
+    static int fingerprint(Release command) {
+        return toRequest(command).fingerprint();
     }
 
     /** Ends an offer early, with the same effect as its expiry. Any other allocation stays. */
     Outcome withdraw(SeatCommand.LeaveSeat command, @Nullable PoolState pool) {
-        UnitChange held = pool == null || pool.isSealed() ? null : draft.find(pool, command.owner());
-        if (held == null || !held.row().stage().isOffer() || held.row().causalLength() != command.generation()) {
+        UnitState unitState = pool == null || pool.isSealed() ? null : transaction.find(pool, command.owner());
+        if (unitState == null
+                || !unitState.row().stage().isOffer()
+                || unitState.row().causalLength() != command.generation()) {
             return Accepted.UNCHANGED;
         }
-        Allocation allocation = held.allocation();
-        replays.rememberEnd(held, draft.clockMillis());
-        draft.end(held, Remains.released(held, draft.clockMillis(), draft), EndReason.UNCONFIRMED);
+        Allocation allocation = unitState.allocation();
+        deduplicator.rememberEnd(unitState, transaction.clockMillis());
+        transaction.end(
+                unitState, Remains.released(unitState, transaction.clockMillis(), transaction), EndReason.UNCONFIRMED);
         return Accepted.of(true, allocation);
     }
 
@@ -185,13 +190,13 @@ final class ReleaseHandler {
         List<Allocation> ended = new ArrayList<>();
         boolean changed = false;
         for (long unit : command.units()) {
-            UnitChange held = draft.at(pool, unit);
-            FormerRow left = held.former();
-            if (left != null) {
-                changed |= reclaim(held, left);
-            } else if (held.isAllocated() && held.row().endedBy(draft.clockMillis())) {
-                ended.add(held.allocation());
-                expire(held);
+            UnitState unitState = transaction.unit(pool, unit);
+            FormerRow former = unitState.former();
+            if (former != null) {
+                changed |= expireHold(unitState, former);
+            } else if (unitState.isAllocated() && unitState.row().endedBy(transaction.clockMillis())) {
+                ended.add(unitState.allocation());
+                expire(unitState);
                 changed = true;
             }
         }
@@ -199,34 +204,34 @@ final class ReleaseHandler {
     }
 
     /** Ends an expired lease or offer. */
-    void expire(UnitChange held) {
-        replays.rememberEnd(held, draft.clockMillis());
-        EndReason reason = held.row().stage().isOffer() ? EndReason.UNCONFIRMED : EndReason.EXPIRED;
-        draft.end(held, Remains.released(held, draft.clockMillis(), draft), reason);
+    void expire(UnitState unitState) {
+        deduplicator.rememberEnd(unitState, transaction.clockMillis());
+        EndReason reason = unitState.row().stage().isOffer() ? EndReason.UNCONFIRMED : EndReason.EXPIRED;
+        transaction.end(unitState, Remains.released(unitState, transaction.clockMillis(), transaction), reason);
     }
 
     /**
      * Frees a unit whose hold and quarantine are over, and returns true if its row changes. A pool with policy LRU
      * keeps the row, which gives the order of reuse.
      */
-    private boolean reclaim(UnitChange held, FormerRow left) {
-        PoolState pool = held.pool();
-        if (!pool.isSealed() && left.freeAtMillis() > draft.clockMillis()) {
+    private boolean expireHold(UnitState unitState, FormerRow former) {
+        PoolState pool = unitState.pool();
+        if (!pool.isSealed() && former.freeAtMillis() > transaction.clockMillis()) {
             return false;
         }
-        boolean isOrdered = pool.terms().policy() == AllocPolicy.LRU
-                && pool.reservations().at(held.unit()) == null
-                && !pool.plan().isGivenUp(held.unit());
-        if (!isOrdered || pool.isSealed()) {
-            draft.become(held, left, null);
+        boolean keepsLruOrder = pool.terms().policy() == AllocPolicy.LRU
+                && pool.reservations().claimantOf(unitState.unit()) == null
+                && !pool.plan().isGivenUp(unitState.unit());
+        if (!keepsLruOrder || pool.isSealed()) {
+            transaction.setFormer(unitState, former, null);
             return true;
         }
-        boolean isDeclined = left.kind() == FormerRow.Kind.DECLINED;
-        FormerRow last = isDeclined ? Remains.rested(left, draft) : left;
+        boolean isDeclined = former.kind() == FormerRow.Kind.DECLINED;
+        FormerRow last = isDeclined ? Remains.quarantineOnly(former, transaction) : former;
         if (isDeclined) {
-            draft.become(held, left, last);
+            transaction.setFormer(unitState, former, last);
         }
-        draft.leave(held, last); // the row records the last use
+        transaction.stopTrackingHold(unitState, last); // the row records the last use
         return isDeclined;
     }
 }

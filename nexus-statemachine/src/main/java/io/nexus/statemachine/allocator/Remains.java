@@ -27,8 +27,8 @@ public final class Remains {
      * @param atMillis the time by the state machine's clock
      */
     private record End(int incarnation, long seq, long atMillis) {
-        static End of(BatchTransaction draft, long atMillis) {
-            return new End(draft.incarnation(), draft.seq(), atMillis);
+        static End of(BatchTransaction transaction, long atMillis) {
+            return new End(transaction.incarnation(), transaction.seq(), atMillis);
         }
     }
 
@@ -39,9 +39,11 @@ public final class Remains {
      *
      * @param endedAtMillis now, or the earlier time of the BNG release that ended the allocation
      */
-    static @Nullable FormerRow released(UnitChange held, long endedAtMillis, BatchTransaction draft) {
-        boolean isReserved = held.pool().reservations().at(held.unit()) != null;
-        return isReserved ? null : released(held.pool().terms(), held.row(), End.of(draft, endedAtMillis));
+    static @Nullable FormerRow released(UnitState unitState, long endedAtMillis, BatchTransaction transaction) {
+        boolean isReserved = unitState.pool().reservations().claimantOf(unitState.unit()) != null;
+        return isReserved
+                ? null
+                : released(unitState.pool().terms(), unitState.row(), End.of(transaction, endedAtMillis));
     }
 
     /**
@@ -61,7 +63,7 @@ public final class Remains {
     private static @Nullable FormerRow released(PoolTerms terms, AllocationRow row, End end) {
         long foreignMillis = row.usage().foreignUseUntilMillis() - end.atMillis;
         if (foreignMillis > 0) { // another line reports this address, so no other subscriber may get it
-            long restMillis = Math.max(foreignMillis, terms.quarantineSeconds() * MILLIS_PER_SECOND);
+            long quarantineMillis = Math.max(foreignMillis, terms.quarantineSeconds() * MILLIS_PER_SECOND);
             return new FormerRow(
                     Kind.DECLINED,
                     row.owner(),
@@ -70,11 +72,11 @@ public final class Remains {
                     end.seq,
                     end.atMillis,
                     0,
-                    restMillis);
+                    quarantineMillis);
         }
-        boolean isRemembered =
+        boolean needsFormerRow =
                 terms.holdSeconds() > 0 || terms.quarantineSeconds() > 0 || terms.policy() == AllocPolicy.LRU;
-        if (!isRemembered || row.stage() == Stage.OFFERED) {
+        if (!needsFormerRow || row.stage() == Stage.OFFERED) {
             return null;
         }
         boolean isKept = row.type() == AllocType.STICKY
@@ -86,12 +88,12 @@ public final class Remains {
     /**
      * Returns the quarantine row for a declined address, or null if the pool does not quarantine declined addresses.
      */
-    static @Nullable FormerRow declined(PoolTerms terms, AllocationRow row, BatchTransaction draft) {
-        End now = End.of(draft, draft.clockMillis());
+    static @Nullable FormerRow declined(PoolTerms terms, AllocationRow row, BatchTransaction transaction) {
+        End now = End.of(transaction, transaction.clockMillis());
         return terms.declineSeconds() == 0 ? null : former(Kind.DECLINED, row, now, 0, terms.declineSeconds());
     }
 
-    private static FormerRow former(Kind kind, AllocationRow row, End end, long heldSeconds, long restSeconds) {
+    private static FormerRow former(Kind kind, AllocationRow row, End end, long heldSeconds, long quarantineSeconds) {
         return new FormerRow(
                 kind,
                 row.owner(),
@@ -100,35 +102,35 @@ public final class Remains {
                 end.seq,
                 end.atMillis,
                 heldSeconds * MILLIS_PER_SECOND,
-                restSeconds * MILLIS_PER_SECOND);
+                quarantineSeconds * MILLIS_PER_SECOND);
     }
 
     /** Returns a quarantine row that nothing can override, for a unit that is reserved while it is quarantined. */
-    static FormerRow unusable(FormerRow resting, BatchTransaction draft) {
+    static FormerRow strictQuarantine(FormerRow quarantined, BatchTransaction transaction) {
         return new FormerRow(
                 Kind.DECLINED,
-                resting.owner(),
-                resting.causalLength(),
-                draft.incarnation(),
-                draft.seq(),
-                resting.endedAtMillis(),
+                quarantined.owner(),
+                quarantined.causalLength(),
+                transaction.incarnation(),
+                transaction.seq(),
+                quarantined.endedAtMillis(),
                 0,
-                resting.restMillis());
+                quarantined.restMillis());
     }
 
     /** Returns the row for a unit whose last holder has lost its right to return, or null if the quarantine is over. */
-    static @Nullable FormerRow abandoned(FormerRow former, BatchTransaction draft) {
-        return former.restedAtMillis() <= draft.clockMillis() ? null : rested(former, draft);
+    static @Nullable FormerRow withoutRightToReturn(FormerRow former, BatchTransaction transaction) {
+        return former.restedAtMillis() <= transaction.clockMillis() ? null : quarantineOnly(former, transaction);
     }
 
     /** Returns a row with the same quarantine and no right to return. */
-    static FormerRow rested(FormerRow former, BatchTransaction draft) {
+    static FormerRow quarantineOnly(FormerRow former, BatchTransaction transaction) {
         return new FormerRow(
                 Kind.RESTING,
                 former.owner(),
                 former.causalLength(),
-                draft.incarnation(),
-                draft.seq(),
+                transaction.incarnation(),
+                transaction.seq(),
                 former.endedAtMillis(),
                 0,
                 former.restMillis());

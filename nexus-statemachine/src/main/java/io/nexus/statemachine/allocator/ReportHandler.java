@@ -34,7 +34,7 @@ final class ReportHandler {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private final Context context;
-    private final BatchTransaction draft;
+    private final BatchTransaction transaction;
     private final Report command;
     private final SessionReport report;
     private final ReportMatcher matcher;
@@ -46,27 +46,27 @@ final class ReportHandler {
 
     private final List<LeaseMatch> matches = new ArrayList<>();
     private final List<AddressConflict> conflicts = new ArrayList<>();
-    private @Nullable Rejected refusal;
+    private @Nullable Rejected rejection;
 
     /** The parts of the batch that a report uses. */
     record Context(
-            BatchTransaction draft,
-            CommandDeduplicator replays,
-            GatewayReleases releases,
-            Renewals renewals,
+            BatchTransaction transaction,
+            CommandDeduplicator deduplicator,
+            BngReleaseHandler bngReleases,
+            RenewHandler renewHandler,
             LeaseUsageWriter writer,
             AddressReclaimer reclaimer,
-            Adoption adoption) {}
+            RecoveryHandler recovery) {}
 
     private ReportHandler(Context context, Report command, PoolState pool) {
         this.context = context;
-        this.draft = context.draft;
+        this.transaction = context.transaction;
         this.command = command;
         this.report = command.report();
         this.matcher = new ReportMatcher(report);
         this.pool = pool;
         this.stopKey = report.sessionKey() + pool.instance() * GOLDEN_RATIO;
-        RecentRow.Entry stop = report.sessionKey() == 0 ? null : context.replays.find(stopKey);
+        RecentRow.Entry stop = report.sessionKey() == 0 ? null : context.deduplicator.find(stopKey);
         this.hasStopped = stop != null;
         this.beganAfterStop = stop instanceof RecentRow.Refused remembered
                 && seconds(report.beganAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS) - remembered.body() > 0;
@@ -79,24 +79,24 @@ final class ReportHandler {
 
     static Outcome apply(Context context, long commandId, Report command, @Nullable PoolState pool) {
         if (pool == null) {
-            return Refusals.unknownPool(command.instance());
+            return Rejections.unknownPool(command.instance());
         }
-        return pool.isSealed() ? Refusals.sealed(pool) : new ReportHandler(context, command, pool).apply(commandId);
+        return pool.isSealed() ? Rejections.sealed(pool) : new ReportHandler(context, command, pool).apply(commandId);
     }
 
     private Outcome apply(long commandId) {
         Map<Long, Reference> candidates = candidates();
         boolean isKnown = candidates.entrySet().stream()
-                .anyMatch(candidate -> isOfSession(draft.at(pool, candidate.getKey()), candidate.getValue()));
-        Rejected waits = isKnown ? null : context.adoption.refusalOfPool(pool.instance());
-        if (waits != null) {
-            return waits; // the session's lease may still be on its way into the pool
+                .anyMatch(candidate -> isOfSession(transaction.unit(pool, candidate.getKey()), candidate.getValue()));
+        Rejected recovering = isKnown ? null : context.recovery.rejectionForPool(pool.instance());
+        if (recovering != null) {
+            return recovering; // the session's lease may still be on its way into the pool
         }
-        candidates.forEach((unit, reference) -> apply(commandId, draft.at(pool, unit), reference));
+        candidates.forEach((unit, reference) -> apply(commandId, transaction.unit(pool, unit), reference));
         if (report.is(Flag.STOP) && report.sessionKey() != 0 && !hasStopped) {
-            context.replays.remember(new RecentRow.Refused(stopKey, seconds(draft.clockMillis())));
+            context.deduplicator.remember(new RecentRow.Refused(stopKey, seconds(transaction.clockMillis())));
         }
-        return new Outcome.Reported(matches, conflicts, hasStopped && matches.isEmpty(), refusal);
+        return new Outcome.Reported(matches, conflicts, hasStopped && matches.isEmpty(), rejection);
     }
 
     /** Returns the units that the report may concern, in ascending order. */
@@ -111,46 +111,47 @@ final class ReportHandler {
         }
         // A shared user name may have many rows. A report that extends what it names need not read them.
         if (!report.subscriber().isEmpty() && (!isReplaced || report.is(Flag.STOP))) {
-            List<UnitChange> leases = draft.rowsOf(pool, report.subscriber());
-            leases.removeIf(held -> !isLineLease(held));
+            List<UnitState> leases = transaction.rowsOf(pool, report.subscriber());
+            leases.removeIf(unitState -> !isLineLease(unitState));
             Reference unnamed = leases.size() == 1 ? Reference.ONLY_LEASE : Reference.UNNAMED;
-            leases.forEach(held -> candidates.putIfAbsent(held.unit(), isReplaced ? Reference.REPLACED : unnamed));
+            leases.forEach(
+                    unitState -> candidates.putIfAbsent(unitState.unit(), isReplaced ? Reference.REPLACED : unnamed));
         }
-        if (pool.sessions().isCutOff()) {
-            candidates.keySet().forEach(unit -> context.releases.settle(draft.at(pool, unit)));
+        if (pool.gatewayIds().hasCutoffs()) {
+            candidates.keySet().forEach(unit -> context.bngReleases.applyCutoff(transaction.unit(pool, unit)));
         }
         return candidates;
     }
 
     /** Excludes leases with a DUID, which only their DHCPv6 client may renew and release. */
-    static boolean isLineLease(UnitChange held) {
-        return held.isAllocated() && held.row().owner().duid().length == 0;
+    static boolean isLineLease(UnitState unitState) {
+        return unitState.isAllocated() && unitState.row().owner().duid().length == 0;
     }
 
-    private boolean isOfSession(UnitChange held, Reference reference) {
-        return isLineLease(held) && matcher.matches(held.row(), reference);
+    private boolean isOfSession(UnitState unitState, Reference reference) {
+        return isLineLease(unitState) && matcher.matches(unitState.row(), reference);
     }
 
-    private void apply(long commandId, UnitChange held, Reference reference) {
-        if (isOfSession(held, reference)) {
+    private void apply(long commandId, UnitState unitState, Reference reference) {
+        if (isOfSession(unitState, reference)) {
             if (reference != Reference.REPLACED || report.is(Flag.STOP)) {
-                track(held, new SessionList(held.row(), draft.clockMillis()));
+                track(unitState, new SessionList(unitState.row(), transaction.clockMillis()));
             }
         } else if (reference != Reference.NAMED) {
             return;
-        } else if (!held.isAllocated()) {
-            reclaim(commandId, held);
-        } else if (isLineLease(held)
-                || !ReportMatcher.areRelated(held.row().owner().subscriber(), report.subscriber())) {
-            trackForeign(held);
+        } else if (!unitState.isAllocated()) {
+            reclaim(commandId, unitState);
+        } else if (isLineLease(unitState)
+                || !ReportMatcher.areRelated(unitState.row().owner().subscriber(), report.subscriber())) {
+            trackForeign(unitState);
         }
     }
 
     /* --------------- a lease of the session's line --------------- */
 
-    private void track(UnitChange lease, SessionList sessions) {
+    private void track(UnitState lease, SessionList sessions) {
         AllocationRow row = lease.row();
-        long now = draft.clockMillis();
+        long now = transaction.clockMillis();
         Binding binding = row.usage().binding();
         if (binding == null) {
             sessions.inherit(row);
@@ -188,8 +189,8 @@ final class ReportHandler {
         }
     }
 
-    private void extend(UnitChange lease, SessionList sessions, Binding binding, long deadlineMillis) {
-        long now = draft.clockMillis();
+    private void extend(UnitState lease, SessionList sessions, Binding binding, long deadlineMillis) {
+        long now = transaction.clockMillis();
         Attachment attached = lease.row().attachment();
         boolean isOwnAttachment = binding.isAt(attached.gateway());
         // The lease follows the session once no session is left at the BNG of the latest login.
@@ -197,20 +198,20 @@ final class ReportHandler {
                 && !sessions.has(session -> session.isUser()
                         && !session.hasLapsed(now)
                         && session.bng().hasLabel(attached.gateway()));
-        LeaseTerms terms = new LeaseTerms(AllocType.SESSION, deadlineMillis - now, false);
-        context.renewals.extend(lease, terms, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
+        RequestedLease terms = new RequestedLease(AllocType.SESSION, deadlineMillis - now, false);
+        context.renewHandler.extend(lease, terms, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
         Binding next = isOwnAttachment ? binding.at(lease.row().attachment().gateway()) : binding;
         context.writer.write(lease, sessions.toUsage(next));
     }
 
     /** Two BNGs take turns reporting the address: the device is online at both, or two devices look alike. */
-    private void noteSecondBng(UnitChange lease, SessionList sessions, SessionTracker.Result result) {
+    private void noteSecondBng(UnitState lease, SessionList sessions, SessionTracker.Result result) {
         AccountingSession previous = result.previous();
         if (previous == null) {
             return;
         }
         List<AccountingSession> rivals = sessions.matching(other -> other.state() == State.OPEN
-                && !other.hasLapsed(draft.clockMillis())
+                && !other.hasLapsed(transaction.clockMillis())
                 && !other.isAt(report.bng())
                 && !other.id().equals(previous.id())
                 && other.seenAtMillis() >= previous.seenAtMillis());
@@ -222,7 +223,7 @@ final class ReportHandler {
     /* --------------- an address that is not the line's --------------- */
 
     /** Allocates the reported address, whose lease ended during the session or never existed. */
-    private void reclaim(long commandId, UnitChange unit) {
+    private void reclaim(long commandId, UnitState unit) {
         if (report.is(Flag.STOP) || command.isOutdated() || hasStopped) {
             return;
         }
@@ -232,27 +233,27 @@ final class ReportHandler {
         }
         Rejected refused = context.reclaimer.reclaim(commandId, unit, report, command.leaseSeconds());
         if (refused != null) {
-            refusal = refused;
+            rejection = refused;
             return;
         }
-        UnitChange lease = draft.at(pool, unit.unit());
-        SessionList sessions = new SessionList(lease.row(), draft.clockMillis());
+        UnitState lease = transaction.unit(pool, unit.unit());
+        SessionList sessions = new SessionList(lease.row(), transaction.clockMillis());
         if (!LineOccupancy.mayHaveUnrecordedSession(lease.row())) {
             sessions.add(AccountingSession.placeholder(
                     State.INHERITED,
                     Bng.named(""),
-                    draft.clockMillis(),
+                    transaction.clockMillis(),
                     lease.row().expiresAtMillis()));
         }
         track(lease, sessions);
     }
 
     /** Lists the other line's session, so that the address is given to no third line when its lease ends. */
-    private void trackForeign(UnitChange lease) {
+    private void trackForeign(UnitState lease) {
         if (hasStopped || (command.isOutdated() && !report.is(Flag.STOP))) {
             return;
         }
-        long now = draft.clockMillis();
+        long now = transaction.clockMillis();
         LeaseUsage usage = lease.row().usage();
         SessionList sessions = new SessionList(lease.row(), now);
         sessions.take(session -> session.state() == State.FOREIGN
@@ -265,12 +266,12 @@ final class ReportHandler {
                         State.FOREIGN, report.bng(), report.sessionId(), report.subscriber(), 0, 0, 0, now, deadline));
             }
             conflicts.add(conflict(lease, usage.latestUser()));
-            refusal = Refusals.taken(pool, lease.unit());
+            rejection = Rejections.taken(pool, lease.unit());
         }
         context.writer.write(lease, sessions.toUsage(usage.binding()));
     }
 
-    private AddressConflict conflict(UnitChange lease, @Nullable AccountingSession holder) {
+    private AddressConflict conflict(UnitState lease, @Nullable AccountingSession holder) {
         AllocationRow row = lease.row();
         return new AddressConflict(
                 pool.plan().prefix(lease.unit()),

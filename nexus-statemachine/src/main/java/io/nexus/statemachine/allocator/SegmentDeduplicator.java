@@ -28,15 +28,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentDeduplicator {
     private final Map<Integer, PoolState> pools;
-    private final BatchTransaction draft;
-    private final CommandDeduplicator replays;
+    private final BatchTransaction transaction;
+    private final CommandDeduplicator recentCommands;
     private final long windowMillis;
 
     SegmentDeduplicator(
-            Map<Integer, PoolState> pools, BatchTransaction draft, CommandDeduplicator replays, long windowMillis) {
+            Map<Integer, PoolState> pools,
+            BatchTransaction transaction,
+            CommandDeduplicator recentCommands,
+            long windowMillis) {
         this.pools = pools;
-        this.draft = draft;
-        this.replays = replays;
+        this.transaction = transaction;
+        this.recentCommands = recentCommands;
         this.windowMillis = windowMillis;
     }
 
@@ -56,7 +59,7 @@ final class SegmentDeduplicator {
     }
 
     private boolean isKnown(long commandId, Command command) {
-        if (replays.find(commandId) != null) {
+        if (recentCommands.find(commandId) != null) {
             return true;
         } else if (command instanceof Command.Allocate allocate) {
             return madeBy(commandId, allocate.owner(), allocate.instance()) != null;
@@ -68,19 +71,19 @@ final class SegmentDeduplicator {
 
     private Outcome once(long commandId, Once once, Function<Command, Outcome> engine) {
         Command command = once.command();
-        RecentRow.Entry known = replays.find(commandId);
-        if (known instanceof RecentRow.Answered answered) {
+        RecentRow.Entry recorded = recentCommands.find(commandId);
+        if (recorded instanceof RecentRow.Answered answered) {
             return answered.receipt().replay(once);
         }
         if (command instanceof TakeSeat take) {
-            return take(commandId, once, take, known, engine);
+            return take(commandId, once, take, recorded, engine);
         }
         Identity renewer = renewer(command);
-        if (renewer != null && known instanceof RecentRow.Repeated renewal) {
+        if (renewer != null && recorded instanceof RecentRow.Repeated renewal) {
             return replayRenewal(renewal, renewer, command instanceof KeepSeat);
         }
         Outcome outcome = engine.apply(command);
-        if (known == null) {
+        if (recorded == null) {
             remember(commandId, once, outcome);
         }
         return outcome;
@@ -93,12 +96,12 @@ final class SegmentDeduplicator {
         if (command instanceof Command.Tick || isUnopened || !Receipt.isFinal(outcome)) {
             return;
         }
-        if (renewer(command) != null && replays.find(commandId) != null) {
+        if (renewer(command) != null && recentCommands.find(commandId) != null) {
             return; // the command has stored which allocation it extended
         }
         if (outcome instanceof Accepted accepted
                 && (command instanceof Command.Renew || command instanceof Command.Confirm)) {
-            replays.remember(new RecentRow.Repeated(
+            recentCommands.remember(new RecentRow.Repeated(
                     commandId, accepted.allocations().get(0).commandId()));
             return;
         }
@@ -106,7 +109,7 @@ final class SegmentDeduplicator {
         Outcome stored = outcome instanceof Accepted accepted
                 ? new Accepted(accepted.changed(), accepted.allocations(), null, accepted.count())
                 : outcome;
-        replays.remember(new RecentRow.Answered(commandId, new Receipt(once.fingerprint(), stored)));
+        recentCommands.remember(new RecentRow.Answered(commandId, new Receipt(once.fingerprint(), stored)));
     }
 
     /** The holder whose lease the command extends; null for any other command. */
@@ -142,15 +145,15 @@ final class SegmentDeduplicator {
             long commandId,
             Once once,
             TakeSeat take,
-            RecentRow.@Nullable Entry known,
+            RecentRow.@Nullable Entry recorded,
             Function<Command, Outcome> engine) {
-        Allocation first = firstAllocation(commandId, known, take.owner());
+        Allocation first = firstAllocation(commandId, recorded, take.owner());
         if (first != null) {
             return take.requested() == null || take.requested().equals(first.prefix())
                     ? new Replayed(Accepted.of(first.commandId() == commandId, first))
-                    : Refusals.idReused("an allocation of another address");
+                    : Rejections.idReused("an allocation of another address");
         }
-        if (known != null) {
+        if (recorded != null) {
             return endedSince();
         }
         Outcome outcome = engine.apply(take);
@@ -162,19 +165,19 @@ final class SegmentDeduplicator {
     }
 
     /** The allocation that the command was answered with, whether or not it has ended; null if none is known. */
-    private @Nullable Allocation firstAllocation(long commandId, RecentRow.@Nullable Entry known, Identity holder) {
-        long maker = known instanceof RecentRow.Repeated repeated ? repeated.firstCommandId() : commandId;
+    private @Nullable Allocation firstAllocation(long commandId, RecentRow.@Nullable Entry recorded, Identity holder) {
+        long maker = recorded instanceof RecentRow.Repeated repeated ? repeated.firstCommandId() : commandId;
         Allocation live = madeBy(maker, holder);
-        return live != null || known == null ? live : ended(maker);
+        return live != null || recorded == null ? live : ended(maker);
     }
 
     private static Rejected endedSince() {
-        return Refusals.idReused("an allocation that has ended");
+        return Rejections.idReused("an allocation that has ended");
     }
 
     /** The live allocation that the command made for the holder in any pool of the segment. */
     private @Nullable Allocation madeBy(long commandId, Identity holder) {
-        for (int instance : draft.instancesOf(holder.subscriber())) {
+        for (int instance : transaction.instancesOf(holder.subscriber())) {
             Allocation allocation = madeBy(commandId, holder, instance);
             if (allocation != null) {
                 return allocation;
@@ -185,13 +188,13 @@ final class SegmentDeduplicator {
 
     private @Nullable Allocation madeBy(long commandId, Identity holder, int instance) {
         PoolState pool = pools.get(instance);
-        UnitChange held = pool == null ? null : draft.find(pool, holder);
-        return held != null && held.row().commandId() == commandId ? held.allocation() : null;
+        UnitState unitState = pool == null ? null : transaction.find(pool, holder);
+        return unitState != null && unitState.row().commandId() == commandId ? unitState.allocation() : null;
     }
 
     /** The allocation that the command made, if its end is still remembered. */
     private @Nullable Allocation ended(long commandId) {
-        RecentRow.Entry entry = replays.find(commandId);
+        RecentRow.Entry entry = recentCommands.find(commandId);
         RecentRow.Ended ended = entry == null ? null : AllocateHandler.endedOf(entry, commandId);
         PoolState pool = ended == null ? null : pools.get(ended.instance());
         return ended == null || pool == null ? null : ended.row().toAllocation(pool.entry(), ended.unit());

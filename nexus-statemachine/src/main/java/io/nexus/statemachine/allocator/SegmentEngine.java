@@ -54,9 +54,10 @@ public final class SegmentEngine implements Engine {
     private final ExpiryIndex expiry = new ExpiryIndex();
     private final RecentCommands recent = new RecentCommands();
 
-    private final HistorySweep sweep = new HistorySweep();
-    private final Adoption adoption = new Adoption();
-    private final Set<Integer> cutOff = ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
+    private final HistorySweeper sweeper = new HistorySweeper();
+    private final RecoveryHandler recovery = new RecoveryHandler();
+    private final Set<Integer> poolsWithCutoffs =
+            ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
     private final int releasedPerBatch;
 
     private volatile @Nullable Rows rows;
@@ -68,7 +69,7 @@ public final class SegmentEngine implements Engine {
      * @param segment the segment number, starting at 1
      */
     public SegmentEngine(int segment) {
-        this(segment, GatewayReleases.ROWS_PER_BATCH);
+        this(segment, BngReleaseHandler.ROWS_PER_BATCH);
     }
 
     /**
@@ -90,9 +91,9 @@ public final class SegmentEngine implements Engine {
         pools.clear();
         expiry.clear();
         recent.clear();
-        sweep.clear();
-        adoption.clear();
-        cutOff.clear();
+        sweeper.clear();
+        recovery.clear();
+        poolsWithCutoffs.clear();
         rows = stored;
         clockMillis = position == null ? 0 : position.clockMillis();
         // The scan is in key order: pools, then their counters, then their allocations, then the recent commands.
@@ -105,28 +106,27 @@ public final class SegmentEngine implements Engine {
             case RowKeys.POOL -> {
                 PoolRow row = PoolRow.decode(value);
                 pools.put(row.entry().instance(), new PoolState(row.entry(), row.sealed()));
-                keepHistory(row.entry());
+                setHistoryRetention(row.entry());
             }
-            case RowKeys.COUNTERS -> poolOf(key).found(CountersRow.decode(value));
+            case RowKeys.COUNTERS -> poolOf(key).load(CountersRow.decode(value));
             case RowKeys.ALLOCATION -> loadUnit(poolOf(key), RowKeys.unit(key), UnitRow.decode(value));
             case RowKeys.RESERVATION ->
-                poolOf(key)
-                        .found(RowKeys.unit(key), ReservationRow.decode(value).claimant());
+                poolOf(key).load(RowKeys.unit(key), ReservationRow.decode(value).claimant());
             case RowKeys.CUTOFFS -> {
-                poolOf(key).sessions().found(CutoffsRow.decode(value));
-                cutOff.add(RowKeys.instance(key));
+                poolOf(key).gatewayIds().load(CutoffsRow.decode(value));
+                poolsWithCutoffs.add(RowKeys.instance(key));
             }
             case RowKeys.HISTORY, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
             case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
-            case RowKeys.RECOVERY -> adoption.found(value);
-            case RowKeys.RESTORATION -> adoption.restored().found(poolOf(key), value);
+            case RowKeys.RECOVERY -> recovery.load(value);
+            case RowKeys.RESTORATION -> recovery.restoreProgress().load(poolOf(key), value);
             case RowKeys.BRANCHES -> BranchesRow.decode(value); // only validated; readers use this row
             default -> Invariant.check(false, "a row has unknown kind %d in segment %d", RowKeys.kind(key), segment);
         }
     }
 
-    private void keepHistory(PoolEntry pool) {
-        sweep.keep(pool.instance(), pool.spec().terms().historySeconds());
+    private void setHistoryRetention(PoolEntry pool) {
+        sweeper.setRetention(pool.instance(), pool.spec().terms().historySeconds());
     }
 
     private PoolState poolOf(byte[] key) {
@@ -135,11 +135,11 @@ public final class SegmentEngine implements Engine {
     }
 
     private void loadUnit(PoolState pool, long unit, UnitRow row) {
-        if (row instanceof FormerRow left) {
-            pool.found(unit, left);
-            expiry.put(pool.instance(), unit, pool.isSealed() ? 0 : left.freeAtMillis());
+        if (row instanceof FormerRow former) {
+            pool.load(unit, former);
+            expiry.put(pool.instance(), unit, pool.isSealed() ? 0 : former.freeAtMillis());
         } else if (row instanceof AllocationRow allocation) {
-            pool.found(unit, allocation);
+            pool.load(unit, allocation);
             if (allocation.expiresAtMillis() != 0) {
                 expiry.put(pool.instance(), unit, allocation.expiresAtMillis());
             }
@@ -148,12 +148,12 @@ public final class SegmentEngine implements Engine {
 
     @Override
     public @Nullable Belief belief(int instance, long unit) {
-        PoolState here = pools.get(instance);
-        if (here != null && here.isInside(unit)) {
-            return here.belief(unit);
+        PoolState pool = pools.get(instance);
+        if (pool != null && pool.isInside(unit)) {
+            return pool.snapshot(unit);
         }
-        var next = here == null ? pools.ceilingEntry(instance) : pools.higherEntry(instance);
-        return next == null ? null : next.getValue().belief(0);
+        var next = pool == null ? pools.ceilingEntry(instance) : pools.higherEntry(instance);
+        return next == null ? null : next.getValue().snapshot(0);
     }
 
     /* --------------- accessors for tests --------------- */
@@ -177,13 +177,13 @@ public final class SegmentEngine implements Engine {
     public Applied apply(Batch batch, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
         clockMillis = Math.max(clockMillis, batch.stampMillis());
-        try (BatchTransaction draft = new BatchTransaction(stored, expiry, clockMillis, incarnation, seq)) {
-            Turn turn = new Turn(stored, draft);
+        try (BatchTransaction transaction = new BatchTransaction(stored, expiry, clockMillis, incarnation, seq)) {
+            BatchDispatcher dispatcher = new BatchDispatcher(stored, transaction);
             List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
             for (Envelope envelope : batch.commands()) {
-                outcomes.add(turn.decide(envelope.commandId(), envelope.command()));
+                outcomes.add(dispatcher.apply(envelope.commandId(), envelope.command()));
             }
-            return new Applied(clockMillis, outcomes, turn.updates());
+            return new Applied(clockMillis, outcomes, dispatcher.updates());
         }
     }
 
@@ -193,22 +193,22 @@ public final class SegmentEngine implements Engine {
      */
     public List<RowUpdate> hold(List<LeaseHold> leases, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
-        try (BatchTransaction draft = new BatchTransaction(stored, expiry, clockMillis, incarnation, seq)) {
+        try (BatchTransaction transaction = new BatchTransaction(stored, expiry, clockMillis, incarnation, seq)) {
             for (LeaseHold lease : leases) {
                 PoolState pool = pools.get(lease.instance());
                 if (pool != null) {
-                    lease.apply(draft, pool);
+                    lease.apply(transaction, pool);
                 }
             }
-            return draft.updates();
+            return transaction.updates();
         }
     }
 
     @Override
     public List<Command> due(long nowMillis, int limit) {
         List<Command> due = new ArrayList<>(expiry.due(nowMillis, limit));
-        due.addAll(sweep.due(rows, nowMillis));
-        cutOff.forEach(instance -> due.add(new Command.FinishRelease(instance)));
+        due.addAll(sweeper.due(rows, nowMillis));
+        poolsWithCutoffs.forEach(instance -> due.add(new Command.FinishRelease(instance)));
         return due;
     }
 
@@ -218,109 +218,117 @@ public final class SegmentEngine implements Engine {
     }
 
     /** The handlers of one batch, and the dispatch of its commands to them. */
-    private final class Turn {
-        private final BatchTransaction draft;
-        private final CommandDeduplicator replays;
-        private final AllocateHandler grants;
-        private final Renewals renewals;
-        private final ReleaseHandler endings;
-        private final Reserving reserving;
-        private final GatewayReleases releases;
-        private final Sealing sealing;
-        private final Shrinking shrinking;
-        private final SeatBook seatBook;
-        private final PoolGroupBindingHandler seats;
-        private final SegmentDeduplicator deduplicator;
+    private final class BatchDispatcher {
+        private final BatchTransaction transaction;
+        private final CommandDeduplicator deduplicator;
+        private final AllocateHandler allocateHandler;
+        private final RenewHandler renewHandler;
+        private final ReleaseHandler releaseHandler;
+        private final ReserveHandler reserveHandler;
+        private final BngReleaseHandler bngReleases;
+        private final SealHandler sealHandler;
+        private final ShrinkHandler shrinkHandler;
+        private final BindingTable bindings;
+        private final PoolGroupBindingHandler bindingHandler;
+        private final SegmentDeduplicator retryHandler;
         private final LoginHandler logins;
         private final ReportHandler.Context reports;
         private final BngRestartHandler restarts;
 
-        Turn(Rows stored, BatchTransaction draft) {
-            this.draft = draft;
-            replays = new CommandDeduplicator(stored, recent);
-            releases = new GatewayReleases(draft, replays, releasedPerBatch, cutOff);
-            renewals = new Renewals(draft, replays);
-            endings = new ReleaseHandler(draft, replays);
-            grants = new AllocateHandler(draft, replays, releases, renewals, endings);
-            reserving = new Reserving(draft);
-            sealing = new Sealing(draft, replays, releases, expiry, adoption.restored());
-            shrinking = new Shrinking(draft, replays, releases, adoption.restored());
-            seatBook = new SeatBook(stored);
-            seats = new PoolGroupBindingHandler(pools, seatBook, draft, replays, grants, renewals, endings);
-            deduplicator = new SegmentDeduplicator(pools, draft, replays, recent.windowMillis(clockMillis));
-            LeaseUsageWriter usages = new LeaseUsageWriter(draft, replays);
-            logins = new LoginHandler(pools, draft, releases, usages);
+        BatchDispatcher(Rows stored, BatchTransaction transaction) {
+            this.transaction = transaction;
+            deduplicator = new CommandDeduplicator(stored, recent);
+            bngReleases = new BngReleaseHandler(transaction, deduplicator, releasedPerBatch, poolsWithCutoffs);
+            renewHandler = new RenewHandler(transaction, deduplicator);
+            releaseHandler = new ReleaseHandler(transaction, deduplicator);
+            allocateHandler = new AllocateHandler(transaction, deduplicator, bngReleases, renewHandler, releaseHandler);
+            reserveHandler = new ReserveHandler(transaction);
+            sealHandler = new SealHandler(transaction, deduplicator, bngReleases, expiry, recovery.restoreProgress());
+            shrinkHandler = new ShrinkHandler(transaction, deduplicator, bngReleases, recovery.restoreProgress());
+            bindings = new BindingTable(stored);
+            bindingHandler = new PoolGroupBindingHandler(
+                    pools, bindings, transaction, deduplicator, allocateHandler, renewHandler, releaseHandler);
+            retryHandler = new SegmentDeduplicator(pools, transaction, deduplicator, recent.windowMillis(clockMillis));
+            LeaseUsageWriter usages = new LeaseUsageWriter(transaction, deduplicator);
+            logins = new LoginHandler(pools, transaction, bngReleases, usages);
             reports = new ReportHandler.Context(
-                    draft, replays, releases, renewals, usages, new AddressReclaimer(draft, grants), adoption);
-            restarts = new BngRestartHandler(draft, releases, usages);
+                    transaction,
+                    deduplicator,
+                    bngReleases,
+                    renewHandler,
+                    usages,
+                    new AddressReclaimer(transaction, allocateHandler),
+                    recovery);
+            restarts = new BngRestartHandler(transaction, bngReleases, usages);
         }
 
-        Outcome decide(long commandId, Command proposed) {
+        Outcome apply(long commandId, Command proposed) {
             Command command = DedupCommand.unwrap(proposed);
             Command step = SessionCommand.Login.unwrap(command);
-            if (!cutOff.isEmpty()) { // first, so that no command sees a released allocation as live
-                for (CommandScope subject : CommandScope.allOf(step)) {
-                    releases.settle(subject, pools.get(subject.instance()));
+            if (!poolsWithCutoffs.isEmpty()) { // first, so that no command sees a released allocation as live
+                for (CommandScope scope : CommandScope.allOf(step)) {
+                    bngReleases.applyCutoff(scope, pools.get(scope.instance()));
                 }
             }
-            Command asked = command instanceof Command.Foresee foresee ? foresee.wish() : step;
-            Rejected waits = adoption.refusal(asked, draft, pools);
-            if (waits != null) {
-                return waits;
+            Command checked = command instanceof Command.Foresee foresee ? foresee.wish() : step;
+            Rejected recovering = recovery.rejection(checked, transaction, pools);
+            if (recovering != null) {
+                return recovering;
             }
             return proposed instanceof DedupCommand
-                    ? deduplicator.decide(commandId, proposed, inner -> decideSettled(commandId, inner))
-                    : decideSettled(commandId, command);
+                    ? retryHandler.decide(commandId, proposed, inner -> dispatch(commandId, inner))
+                    : dispatch(commandId, command);
         }
 
-        private Outcome decideSettled(long commandId, Command command) {
+        private Outcome dispatch(long commandId, Command command) {
             if (command instanceof Command.Allocate allocate) {
-                return grants.allocate(commandId, allocate, pools.get(allocate.instance()));
+                return allocateHandler.allocate(commandId, allocate, pools.get(allocate.instance()));
             } else if (command instanceof Command.Foresee foresee) {
-                return grants.foresee(foresee.wish(), pools.get(foresee.wish().instance()));
+                return allocateHandler.dryRun(
+                        foresee.wish(), pools.get(foresee.wish().instance()));
             } else if (command instanceof Command.Renew renew) {
-                return renewals.renew(commandId, renew, pools.get(renew.instance()));
+                return renewHandler.renew(commandId, renew, pools.get(renew.instance()));
             } else if (command instanceof Command.Release release) {
-                return endings.release(commandId, release, pools.get(release.instance()));
+                return releaseHandler.release(commandId, release, pools.get(release.instance()));
             } else if (command instanceof Command.Offer offer) {
-                return grants.offer(commandId, offer, pools.get(offer.instance()));
+                return allocateHandler.offer(commandId, offer, pools.get(offer.instance()));
             } else if (command instanceof Command.Confirm confirm) {
-                return renewals.confirm(commandId, confirm, pools.get(confirm.instance()));
+                return renewHandler.confirm(commandId, confirm, pools.get(confirm.instance()));
             } else if (command instanceof Command.Decline decline) {
-                return endings.decline(commandId, decline, pools.get(decline.instance()));
+                return releaseHandler.decline(commandId, decline, pools.get(decline.instance()));
             } else if (command instanceof Command.Expire expire) {
-                return endings.expire(expire, pools.get(expire.instance()));
+                return releaseHandler.expire(expire, pools.get(expire.instance()));
             } else if (command instanceof Command.Reserve reserve) {
-                return reserving.reserve(reserve, pools.get(reserve.instance()));
+                return reserveHandler.reserve(reserve, pools.get(reserve.instance()));
             } else if (command instanceof Command.Unreserve unreserve) {
-                return reserving.unreserve(unreserve, pools.get(unreserve.instance()));
+                return reserveHandler.unreserve(unreserve, pools.get(unreserve.instance()));
             } else if (command instanceof Command.ForgetHistory forget) {
-                return draft.history().forget(forget, pools.get(forget.instance()));
+                return transaction.history().delete(forget, pools.get(forget.instance()));
             } else if (command instanceof Command.ReleaseGateway release) {
-                return releases.release(commandId, release, pools.get(release.instance()));
+                return bngReleases.release(commandId, release, pools.get(release.instance()));
             } else if (command instanceof Command.FinishRelease finish) {
-                return releases.finish(finish, pools.get(finish.instance()));
+                return bngReleases.finish(finish, pools.get(finish.instance()));
             } else if (command instanceof SeatCommand seat) {
-                return seats.decide(commandId, seat);
+                return bindingHandler.decide(commandId, seat);
             } else if (command instanceof SessionCommand session) {
-                return decideSession(commandId, session);
+                return dispatchSession(commandId, session);
             } else if (command instanceof DedupCommand.Pin pin) {
                 return new Outcome.Pinned(pin.targets());
             } else if (command instanceof Command.Tick) {
                 return Accepted.UNCHANGED;
             } else if (command instanceof Command.BeginIncarnation begin) {
-                return adoption.begin(begin.incarnation());
+                return recovery.begin(begin.incarnation());
             } else if (command instanceof Command.AdoptOrphans adopt) {
-                return adoption.adopt(adopt, draft, pools);
+                return recovery.adopt(adopt, transaction, pools);
             } else if (command instanceof RestoreCommand restore) {
-                return new RestoredRows(adoption.restored(), draft, reserving, pools)
-                        .decide(restore, this::openPool, old -> sealing.seal(commandId, old, pools.get(old)));
+                return new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)
+                        .decide(restore, this::openPool, old -> sealHandler.seal(commandId, old, pools.get(old)));
             } else if (command instanceof Command.OpenPool open) {
                 return openPool(open.pool());
             } else if (command instanceof ShrinkPool shrink) {
-                return shrinking.decide(shrink, pools.get(shrink.instance()));
+                return shrinkHandler.decide(shrink, pools.get(shrink.instance()));
             } else if (command instanceof Command.SealPool seal) {
-                return sealing.seal(commandId, seal.instance(), pools.get(seal.instance()));
+                return sealHandler.seal(commandId, seal.instance(), pools.get(seal.instance()));
             } else if (command instanceof Command.EndPool end) {
                 return endPool(commandId, pools.get(end.instance()));
             }
@@ -331,9 +339,9 @@ public final class SegmentEngine implements Engine {
                     segment);
         }
 
-        private Outcome decideSession(long commandId, SessionCommand command) {
+        private Outcome dispatchSession(long commandId, SessionCommand command) {
             if (command instanceof SessionCommand.Login login) {
-                return logins.login(login, step -> decideSettled(commandId, step));
+                return logins.login(login, step -> dispatch(commandId, step));
             } else if (command instanceof SessionCommand.RollBackLogin rollback) {
                 return logins.rollBack(rollback);
             } else if (command instanceof SessionCommand.Report report) {
@@ -342,9 +350,9 @@ public final class SegmentEngine implements Engine {
             int instance = command instanceof SessionCommand.FindBngs find
                     ? find.instance()
                     : ((SessionCommand.EndBngSessions) command).instance();
-            Rejected waits = adoption.refusalOfPool(instance);
-            if (waits != null) {
-                return waits;
+            Rejected recovering = recovery.rejectionForPool(instance);
+            if (recovering != null) {
+                return recovering;
             }
             return command instanceof SessionCommand.FindBngs find
                     ? restarts.find(find, pools.get(instance))
@@ -352,11 +360,11 @@ public final class SegmentEngine implements Engine {
         }
 
         private Outcome openPool(PoolEntry entry) {
-            PoolState known = pools.get(entry.instance());
-            boolean contradicts = known != null
-                    && known.entry().revision() == entry.revision()
-                    && !known.entry().equals(entry)
-                    && !known.entry().equals(entry.shrunk());
+            PoolState existing = pools.get(entry.instance());
+            boolean contradicts = existing != null
+                    && existing.entry().revision() == entry.revision()
+                    && !existing.entry().equals(entry)
+                    && !existing.entry().equals(entry.shrunk());
             if (entry.segment() != segment || contradicts) {
                 return Rejected.because(
                         Reason.INVARIANT_BROKEN,
@@ -365,19 +373,19 @@ public final class SegmentEngine implements Engine {
                         entry.segment(),
                         segment);
             }
-            if (known != null) {
-                return known.isSealed() ? Refusals.sealed(known) : amend(known, entry);
+            if (existing != null) {
+                return existing.isSealed() ? Rejections.sealed(existing) : updatePool(existing, entry);
             }
             PoolState pool;
             try {
                 pool = new PoolState(entry, false);
             } catch (IllegalArgumentException e) { // the catalogue should have rejected this pool
-                return Refusals.invalid("cidr", String.valueOf(e.getMessage()));
+                return Rejections.invalid("cidr", String.valueOf(e.getMessage()));
             }
             pools.put(entry.instance(), pool);
-            keepHistory(entry);
-            draft.pools().put(pool, false, clockMillis);
-            adoption.restored().opened(pool);
+            setHistoryRetention(entry);
+            transaction.pools().put(pool, false, clockMillis);
+            recovery.restoreProgress().onPoolOpened(pool);
             return Accepted.of(true, entry);
         }
 
@@ -385,9 +393,9 @@ public final class SegmentEngine implements Engine {
             if (pool == null || pool.isSealed()) {
                 return Accepted.UNCHANGED;
             }
-            shrinking.giveUpAll(pool);
+            shrinkHandler.endAllocations(pool);
             return pool.allocated() == 0
-                    ? sealing.seal(commandId, pool.instance(), pool)
+                    ? sealHandler.seal(commandId, pool.instance(), pool)
                     : Rejected.because(
                             Reason.OVERLOADED,
                             "%d allocations remain in pool instance %d. Send the command again.",
@@ -395,33 +403,33 @@ public final class SegmentEngine implements Engine {
                             pool.instance());
         }
 
-        private Outcome amend(PoolState pool, PoolEntry next) {
+        private Outcome updatePool(PoolState pool, PoolEntry next) {
             if (pool.entry().revision() >= next.revision()) {
                 return Accepted.of(false, pool.entry());
             }
-            boolean forgetsOrder = pool.terms().policy() == AllocPolicy.LRU
+            boolean leavesLru = pool.terms().policy() == AllocPolicy.LRU
                     && next.spec().terms().policy() != AllocPolicy.LRU;
             try {
-                pool.amend(next);
+                pool.update(next);
             } catch (IllegalArgumentException e) { // the catalogue should have rejected this pool
-                return Refusals.invalid("cidr", String.valueOf(e.getMessage()));
+                return Rejections.invalid("cidr", String.valueOf(e.getMessage()));
             }
-            keepHistory(next);
-            draft.pools().put(pool, false, clockMillis);
-            if (forgetsOrder) {
-                draft.await(pool, pool.leftovers().units());
+            setHistoryRetention(next);
+            transaction.pools().put(pool, false, clockMillis);
+            if (leavesLru) {
+                transaction.trackHolds(pool, pool.holds().units());
             }
-            shrinking.giveUp(pool);
+            shrinkHandler.clearRemovedRange(pool);
             return Accepted.of(true, next);
         }
 
         List<RowUpdate> updates() {
-            releases.forgetCarriedOut(pools);
-            List<RowUpdate> updates = draft.updates();
-            adoption.write(updates);
-            updates.addAll(seatBook.updates());
-            if (!updates.isEmpty() || replays.isAnythingNew()) {
-                replays.write(clockMillis, draft.seq(), updates);
+            bngReleases.removeCompletedPools(pools);
+            List<RowUpdate> updates = transaction.updates();
+            recovery.write(updates);
+            updates.addAll(bindings.updates());
+            if (!updates.isEmpty() || deduplicator.hasNewEntries()) {
+                deduplicator.write(clockMillis, transaction.seq(), updates);
             }
             return updates;
         }

@@ -64,12 +64,12 @@ final class UnitBitmap {
     }
 
     boolean isTaken(long unit) {
-        return taken.contains((int) inside(unit));
+        return taken.contains((int) checkIndex(unit));
     }
 
     /** Copies the taken units from {@code first} to {@code end}, exclusive. */
-    RoaringBitmap part(long first, long end) {
-        return Belief.part(taken, first, end);
+    RoaringBitmap copyRange(long first, long end) {
+        return Belief.copyRange(taken, first, end);
     }
 
     /** Returns true if the chunk summary agrees with the units from {@code first} to {@code end}, exclusive. */
@@ -86,7 +86,7 @@ final class UnitBitmap {
 
     /** Withholds a range of free units permanently. Both ends are inclusive. */
     void reserve(long first, long last) {
-        Invariant.check(inside(first) <= inside(last), "the range from %d to %d is empty", first, last);
+        Invariant.check(checkIndex(first) <= checkIndex(last), "the range from %d to %d is empty", first, last);
         Invariant.check(
                 taken.rangeCardinality(first, last + 1) == 0, "the range from %d to %d is partly taken", first, last);
         taken.add(first, last + 1);
@@ -100,14 +100,14 @@ final class UnitBitmap {
 
     /** Allocates a free unit. */
     void set(long unit) {
-        Invariant.check(taken.checkedAdd((int) inside(unit)), "unit %d is already taken", unit);
+        Invariant.check(taken.checkedAdd((int) checkIndex(unit)), "unit %d is already taken", unit);
         allocated++;
         fill(unit, 1);
     }
 
     /** Frees an allocated unit. The caller must ensure that the unit is not withheld. */
     void clear(long unit) {
-        Invariant.check(taken.checkedRemove((int) inside(unit)), "unit %d is already free", unit);
+        Invariant.check(taken.checkedRemove((int) checkIndex(unit)), "unit %d is already free", unit);
         Invariant.check(allocated > 0, "unit %d is freed, but no unit is allocated", unit);
         allocated--;
         int chunk = (int) (unit >>> CHUNK_BITS);
@@ -121,7 +121,7 @@ final class UnitBitmap {
         if (free() == 0) {
             return NONE;
         }
-        long found = atOrAfter(inside(from));
+        long found = atOrAfter(checkIndex(from));
         long next = found != NONE ? found : atOrAfter(0);
         Invariant.check(next != NONE && next < units, "%d units are free, but the search found none", free());
         return next;
@@ -152,7 +152,7 @@ final class UnitBitmap {
         }
     }
 
-    private long inside(long unit) {
+    private long checkIndex(long unit) {
         Invariant.check(unit >= 0 && unit < units, "unit %d is outside a pool of %d units", unit, units);
         return unit;
     }

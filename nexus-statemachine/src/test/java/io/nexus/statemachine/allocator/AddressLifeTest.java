@@ -185,13 +185,13 @@ class AddressLifeTest {
         Prefix ended = segment.allocation(lease(1, "a", 60)).prefix();
         segment.pass(61);
         assertThat(segment.expireDue()).extracting(Allocation::prefix).containsExactly(ended);
-        assertThat(segment.engine.pool(1).leftovers().count()).isEqualTo(1);
+        assertThat(segment.engine.pool(1).holds().count()).isEqualTo(1);
         segment.pass(HOLD + REST);
         segment.restart();
         assertThat(segment.expireDue()).isEmpty();
         segment.pass(1);
         segment.expireDue();
-        assertThat(segment.engine.pool(1).leftovers().count()).isZero();
+        assertThat(segment.engine.pool(1).holds().count()).isZero();
         assertThat(segment.rows.live()).isZero();
     }
 
@@ -221,7 +221,7 @@ class AddressLifeTest {
         }
         assertThat(batches).isEqualTo(leases / 1_000);
         assertThat(rows.live()).isZero();
-        assertThat(engine.pool(1).leftovers().count()).isEqualTo(leases);
+        assertThat(engine.pool(1).holds().count()).isEqualTo(leases);
     }
 
     @Test
@@ -256,7 +256,7 @@ class AddressLifeTest {
         segment.restart();
         segment.pass(1);
         segment.expireDue();
-        assertThat(segment.engine.pool(1).leftovers().count()).isZero();
+        assertThat(segment.engine.pool(1).holds().count()).isZero();
     }
 
     /* --------------- offers --------------- */

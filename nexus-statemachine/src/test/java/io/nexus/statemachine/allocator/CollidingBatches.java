@@ -66,7 +66,7 @@ final class CollidingBatches {
     List<Outcome> next() {
         wallClock += random.nextInt(5) == 0 ? random.nextInt(-3_000, 60_000) : random.nextInt(2_000);
         // Only what an engine must still know may be proposed again.
-        long horizon = Math.max(stateClock, wallClock) - RecentCommands.KEEP_MILLIS;
+        long horizon = Math.max(stateClock, wallClock) - RecentCommands.RETENTION_MILLIS;
         proposed.removeIf(old -> old.stateClock <= horizon);
         restartSome();
 
@@ -91,7 +91,7 @@ final class CollidingBatches {
     private Command command(boolean releases) {
         return commands.next(releases, wallClock, instance -> {
             PoolState state = leader.pool(instance);
-            return state != null && state.sessions().isCutOff();
+            return state != null && state.gatewayIds().hasCutoffs();
         });
     }
 
@@ -157,7 +157,7 @@ final class CollidingBatches {
     private void settleTurns(int instance, NaivePool pool) {
         PoolState state = leader.pool(instance);
         pool.cursor = pool.releasing ? state.counters().cursor() : pool.cursor;
-        pool.releasing = state.sessions().isCutOff();
+        pool.releasing = state.gatewayIds().hasCutoffs();
     }
 
     private void assertRowsAsInModel() {
@@ -198,7 +198,7 @@ final class CollidingBatches {
             return row;
         }
         PoolState pool = leader.pool(instance);
-        boolean isReserved = pool.reservations().at(RowKeys.unit(key)) != null;
+        boolean isReserved = pool.reservations().claimantOf(RowKeys.unit(key)) != null;
         return Remains.released(pool.terms(), (AllocationRow) row, isReserved, cutoff);
     }
 

@@ -174,7 +174,7 @@ final class CommandSequence {
 
     private Envelope next() {
         // Only what an engine must still know may be proposed again.
-        long horizon = Math.max(stateClock, wallClock) - RecentCommands.KEEP_MILLIS;
+        long horizon = Math.max(stateClock, wallClock) - RecentCommands.RETENTION_MILLIS;
         proposed.removeIf(old -> old.stateClock <= horizon);
         if (proposed.isEmpty() || random.nextInt(5) > 0) {
             return fresh(commands.next());

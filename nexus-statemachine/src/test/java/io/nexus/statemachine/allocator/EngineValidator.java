@@ -48,7 +48,7 @@ final class EngineValidator {
         rows.scan(RowKeys.allOf(RowKeys.RECENT), this::readRecent);
         assertThat(engine.expiry().size()).as("leases in the expiry index").isEqualTo(leases);
         assertThat(engine.recent().remembered()).as("remembered commands").isEqualTo(remembered);
-        stepOfCommand.forEach((id, seq) -> assertThat(engine.recent().stepOf(id))
+        stepOfCommand.forEach((id, seq) -> assertThat(engine.recent().seqOf(id))
                 .as("step of command %d", id)
                 .isEqualTo(seq));
     }
@@ -78,7 +78,8 @@ final class EngineValidator {
                     .isTrue();
         }
         String gateway = row.attachment().gateway();
-        assertThat(gateway.isEmpty() || pool.sessions().from(gateway, unit, 1).contains(unit))
+        assertThat(gateway.isEmpty()
+                        || pool.gatewayIds().unitsFrom(gateway, unit, 1).contains(unit))
                 .as("unit %d through its gateway", unit)
                 .isTrue();
         boolean isOver = CutoffsRow.in(rows, instance).of(row) != null;
@@ -126,7 +127,7 @@ final class EngineValidator {
         CountersRow counters = CountersRow.decode(rows.get(RowKeys.counters(instance)));
         assertThat(counters).isEqualTo(pool.counters());
         CutoffsRow cutoffs = CutoffsRow.in(rows, instance);
-        assertThat(cutoffs).isEqualTo(pool.sessions().row());
+        assertThat(cutoffs).isEqualTo(pool.gatewayIds().row());
         assertThat(cutoffs.left()).as("left to release").isEqualTo(overOfPool.getOrDefault(instance, 0L));
         assertThat(counters.allocated()).as("allocated in %d", instance).isEqualTo(units.size());
         assertThat(counters.resting())

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ExpiryIndexTest {
     private static final long NOW = 1_790_000_000_000L; // the start of a bucket
     private static final long BUCKET = ExpiryIndex.BUCKET_MILLIS;
-    private static final long REOFFER = ExpiryIndex.REOFFER_MILLIS;
+    private static final long REOFFER = ExpiryIndex.REPORT_AGAIN_MILLIS;
 
     private final ExpiryIndex index = new ExpiryIndex();
 

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HistorySweepTest {
-    private static final int OLD = 3 * HistorySweep.ROWS_PER_SLICE;
+    private static final int OLD = 3 * HistorySweeper.ROWS_PER_SLICE;
 
     /** Else a segment that ends more a second than a slice in each long pause would grow for ever. */
     @Test
@@ -22,10 +22,10 @@ class HistorySweepTest {
         rows.commit(IntStream.range(0, OLD)
                 .mapToObj(unit -> new RowUpdate(RowKeys.history(1, unit, 1_000), null, new byte[] {1}))
                 .toList());
-        HistorySweep sweep = new HistorySweep();
-        sweep.keep(1, 60);
+        HistorySweeper sweep = new HistorySweeper();
+        sweep.setRetention(1, 60);
         Set<Long> found = new TreeSet<>();
-        for (long now = 100_000; now < 100_000 + HistorySweep.PAUSE_MILLIS; now += 250) {
+        for (long now = 100_000; now < 100_000 + HistorySweeper.PAUSE_MILLIS; now += 250) {
             for (Command command : sweep.due(rows, now)) {
                 for (long unit : ((ForgetHistory) command).units()) {
                     found.add(unit);

@@ -185,13 +185,13 @@ class HistoryTest {
     @Test
     void moreReservationsThanOneStepCarries_endWithTheirPool_andTheFirstAreRemembered() {
         pool("10.0.0.0/18", KEPT);
-        for (int i = 2; i <= HistoryNotes.RESERVATIONS_MAX + 10; i++) {
+        for (int i = 2; i <= HistoryUpdates.RESERVATIONS_MAX + 10; i++) {
             segment.accepted(reserve("10.0." + (i >> 8) + "." + (i & 0xff), "s" + i));
         }
         segment.pass(10);
         segment.accepted(new Command.SealPool(1));
         assertThat(segment.pastReservations())
-                .hasSize(HistoryNotes.RESERVATIONS_MAX)
+                .hasSize(HistoryUpdates.RESERVATIONS_MAX)
                 .contains("s2 0-10");
     }
 

@@ -266,7 +266,7 @@ final class NaiveGrants {
                 .filter(held -> held.expiresAt != 0 && held.expiresAt / 1000 < segment.clock / 1000)
                 .sorted(Comparator.comparingLong((Holding held) -> held.expiresAt / 1000)
                         .thenComparingLong(held -> held.unit))
-                .limit(AddressSelector.OVER_MAX)
+                .limit(AddressSelector.EXPIRED_CANDIDATES_MAX)
                 .map(held -> held.unit)
                 .filter(unit -> !pool.plan.isWithheld(unit) && !pool.reservations.containsKey(unit))
                 .filter(unit -> refusal(pool, unit, wish.owner, wish.mac) == null)

@@ -65,7 +65,7 @@ class PolicyProperties {
             PoolState state = state("2001:db8::/46", 64, AllocPolicy.LOWEST);
             TreeSet<Long> free = new TreeSet<>();
             for (long unit = 0; unit < 1 << 18; unit++) {
-                state.take(unit, null, false);
+                state.allocate(unit, null, false);
             }
             for (int i = 0; i < 200; i++) {
                 long edge = (long) random.nextInt(1, 4) << (random.nextBoolean() ? 16 : 6);
@@ -76,7 +76,7 @@ class PolicyProperties {
                 long next = state.nextFree(i);
                 assertThat(next).isEqualTo(free.first());
                 if (random.nextBoolean()) {
-                    state.take(next, null, true);
+                    state.allocate(next, null, true);
                     free.remove(next);
                 }
                 if (free.isEmpty()) {

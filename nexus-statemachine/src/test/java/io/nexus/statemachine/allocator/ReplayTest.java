@@ -321,8 +321,8 @@ class ReplayTest {
     /** Durable format: a fingerprint in a stored row is compared with one computed by a later version. */
     @Test
     void fingerprint_matchesItsVectors() {
-        assertThat(ReleaseHandler.body(release(1, "sub-000000001"))).isEqualTo(-1547502011);
-        assertThat(ReleaseHandler.body(
+        assertThat(ReleaseHandler.fingerprint(release(1, "sub-000000001"))).isEqualTo(-1547502011);
+        assertThat(ReleaseHandler.fingerprint(
                         new Command.Release(9, new Identity("ü", new byte[] {1, 2}, 7), address("10.0.0.1"))))
                 .isEqualTo(749848764);
     }

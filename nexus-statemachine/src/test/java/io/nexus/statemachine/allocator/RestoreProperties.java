@@ -36,7 +36,7 @@ class RestoreProperties {
 
     /** What is over by now, history too, is gone in one, and does not come back into the other. */
     private static void endWhatIsDue(TestSegment segment) {
-        segment.clock += HistorySweep.PAUSE_MILLIS + ExpiryIndex.BUCKET_MILLIS;
+        segment.clock += HistorySweeper.PAUSE_MILLIS + ExpiryIndex.BUCKET_MILLIS;
         segment.expireDue();
     }
 

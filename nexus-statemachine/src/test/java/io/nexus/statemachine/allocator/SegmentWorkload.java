@@ -67,7 +67,7 @@ public final class SegmentWorkload {
     public void runLargeGatewayRelease() {
         apply(List.of(new Command.OpenPool(TestSegment.entry(TestSegment.spec("10.8.0.0/19", 32, 600), 1))));
         List<Command> sessions = new ArrayList<>();
-        for (int i = 0; i < GatewayReleases.ROWS_PER_BATCH + 20; i++) {
+        for (int i = 0; i < BngReleaseHandler.ROWS_PER_BATCH + 20; i++) {
             sessions.add(new Command.Allocate(
                     1, Identity.of("s" + i), TestSegment.NO_MAC, null, null, 0, new Attachment("g0", "")));
         }

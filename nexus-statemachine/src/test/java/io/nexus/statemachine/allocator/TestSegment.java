@@ -54,7 +54,7 @@ final class TestSegment {
     private final int releasedPerBatch;
 
     TestSegment() {
-        this(GatewayReleases.ROWS_PER_BATCH);
+        this(BngReleaseHandler.ROWS_PER_BATCH);
     }
 
     TestSegment(int releasedPerBatch) {

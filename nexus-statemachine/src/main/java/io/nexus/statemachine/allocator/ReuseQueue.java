@@ -11,24 +11,25 @@ import org.roaringbitmap.RoaringBitmap;
  * Orders units by the second at which they may be reallocated, then by index, at about two bytes per unit. The cost of
  * finding the first unit does not depend on the number of units. Single-threaded.
  */
-final class ReleaseOrder {
+final class ReuseQueue {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private NavigableMap<Long, RoaringBitmap> bySecond = new TreeMap<>();
     /** Withheld units. They are never first, and return to their place when they are no longer withheld. */
-    private NavigableMap<Long, RoaringBitmap> apart = new TreeMap<>();
+    private NavigableMap<Long, RoaringBitmap> withheldBySecond = new TreeMap<>();
 
     private RoaringBitmap withheld = new RoaringBitmap();
 
     void add(long unit, long millis) {
-        boolean added = of(unit).computeIfAbsent(millis / MILLIS_PER_SECOND, second -> new RoaringBitmap())
+        boolean added = queueOf(unit)
+                .computeIfAbsent(millis / MILLIS_PER_SECOND, second -> new RoaringBitmap())
                 .checkedAdd((int) unit);
         Invariant.check(added, "unit %d is already queued", unit);
     }
 
     void remove(long unit, long millis) {
         long second = millis / MILLIS_PER_SECOND;
-        NavigableMap<Long, RoaringBitmap> order = of(unit);
+        NavigableMap<Long, RoaringBitmap> order = queueOf(unit);
         RoaringBitmap units = order.get(second);
         Invariant.check(units != null && units.checkedRemove((int) unit), "unit %d is not queued", unit);
         if (units != null && units.isEmpty()) {
@@ -36,8 +37,8 @@ final class ReleaseOrder {
         }
     }
 
-    private NavigableMap<Long, RoaringBitmap> of(long unit) {
-        return withheld.contains((int) unit) ? apart : bySecond;
+    private NavigableMap<Long, RoaringBitmap> queueOf(long unit) {
+        return withheld.contains((int) unit) ? withheldBySecond : bySecond;
     }
 
     /** Returns the first unit that is not withheld, or {@link UnitBitmap#NONE}. */
@@ -52,14 +53,14 @@ final class ReleaseOrder {
      * @param units the withheld units; the caller must not modify the bitmap afterwards
      */
     void withhold(RoaringBitmap units) {
-        List<NavigableMap<Long, RoaringBitmap>> before = List.of(bySecond, apart);
+        List<NavigableMap<Long, RoaringBitmap>> before = List.of(bySecond, withheldBySecond);
         bySecond = new TreeMap<>();
-        apart = new TreeMap<>();
+        withheldBySecond = new TreeMap<>();
         withheld = units;
         for (NavigableMap<Long, RoaringBitmap> order : before) {
             order.forEach((second, released) -> {
                 put(bySecond, second, RoaringBitmap.andNot(released, units));
-                put(apart, second, RoaringBitmap.and(released, units));
+                put(withheldBySecond, second, RoaringBitmap.and(released, units));
             });
         }
     }

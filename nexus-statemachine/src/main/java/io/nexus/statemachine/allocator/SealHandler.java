@@ -12,70 +12,70 @@ import org.jspecify.annotations.Nullable;
  * recorded, so that a late duplicate cannot seal a pool after the caller was told that it stays. An instance lives for
  * one batch.
  */
-final class Sealing {
-    private final BatchTransaction draft;
-    private final CommandDeduplicator replays;
-    private final GatewayReleases releases;
+final class SealHandler {
+    private final BatchTransaction transaction;
+    private final CommandDeduplicator deduplicator;
+    private final BngReleaseHandler bngReleases;
     private final ExpiryIndex expiry;
-    private final RestoredPools restored;
+    private final RestoreProgress restoreProgress;
 
-    Sealing(
-            BatchTransaction draft,
-            CommandDeduplicator replays,
-            GatewayReleases releases,
+    SealHandler(
+            BatchTransaction transaction,
+            CommandDeduplicator deduplicator,
+            BngReleaseHandler bngReleases,
             ExpiryIndex expiry,
-            RestoredPools restored) {
-        this.draft = draft;
-        this.replays = replays;
-        this.releases = releases;
+            RestoreProgress restoreProgress) {
+        this.transaction = transaction;
+        this.deduplicator = deduplicator;
+        this.bngReleases = bngReleases;
         this.expiry = expiry;
-        this.restored = restored;
+        this.restoreProgress = restoreProgress;
     }
 
     Outcome seal(long commandId, int instance, @Nullable PoolState pool) {
         if (pool == null) {
-            return refused(commandId, instance, Refusals.unknownPool(instance));
+            return recordRejection(commandId, instance, Rejections.unknownPool(instance));
         }
         if (pool.isSealed()) {
             return Accepted.of(false, pool.entry());
         }
-        Rejected inUse = inUse(pool);
+        Rejected inUse = checkEmpty(pool);
         if (inUse != null) {
-            return refused(commandId, instance, inUse);
+            return recordRejection(commandId, instance, inUse);
         }
-        RecentRow.Entry known = replays.find(commandId);
-        if (known != null) {
-            return known instanceof RecentRow.Refused refused && refused.body() == instance
+        RecentRow.Entry recorded = deduplicator.find(commandId);
+        if (recorded != null) {
+            return recorded instanceof RecentRow.Refused refused && refused.body() == instance
                     ? Rejected.because(
                             Reason.POOL_IN_USE,
                             "Pool %s was in use at the first attempt of this request. Send a new request.",
                             pool.entry().spec().id())
-                    : Refusals.idReused("another request");
+                    : Rejections.idReused("another request");
         }
         for (long unit : pool.reservations().units()) {
-            draft.unreserve(pool, unit);
+            transaction.unreserve(pool, unit);
         }
         pool.seal();
-        expiry.reset(instance, pool.leftovers().units()); // a sealed pool needs no holds
-        restored.ended(pool);
-        draft.pools().put(pool, true, draft.clockMillis());
+        expiry.reset(instance, pool.holds().units()); // a sealed pool needs no holds
+        restoreProgress.onPoolSealed(pool);
+        transaction.pools().put(pool, true, transaction.clockMillis());
         return Accepted.of(true, pool.entry());
     }
 
-    private Rejected refused(long commandId, int instance, Rejected refusal) {
-        if (replays.find(commandId) == null) {
-            replays.remember(new RecentRow.Refused(commandId, instance));
+    private Rejected recordRejection(long commandId, int instance, Rejected rejection) {
+        if (deduplicator.find(commandId) == null) {
+            deduplicator.remember(new RecentRow.Refused(commandId, instance));
         }
-        return refusal;
+        return rejection;
     }
 
-    private @Nullable Rejected inUse(PoolState pool) {
-        releases.goOn(pool);
+    private @Nullable Rejected checkEmpty(PoolState pool) {
+        bngReleases.continueCutoffs(pool);
         if (pool.allocated() == 0) {
             return null;
         }
-        long held = pool.allocated() - pool.sessions().left();
-        return held == 0
+        long live = pool.allocated() - pool.gatewayIds().pendingUnits();
+        return live == 0
                 ? Rejected.because(
                         Reason.OVERLOADED,
                         "The last %d allocations of pool %s are still being released. Try again shortly.",
@@ -85,6 +85,6 @@ final class Sealing {
                         Reason.POOL_IN_USE,
                         "Pool %s still has %d allocations. Release them first.",
                         pool.entry().spec().id(),
-                        held);
+                        live);
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttlMillis the lease time; 0 if and only if the type is PERMANENT
  * @param isByDefault the type is PERMANENT only because neither the request nor the pool gives a lease time
  */
-record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
+record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault) {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /**
@@ -23,7 +23,7 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
      * @param ttlSeconds the requested lease time; 0 for the pool's default
      * @param poolTtlSeconds the pool's default; 0 if it has none
      */
-    static @Nullable String problem(@Nullable AllocType type, long ttlSeconds, long poolTtlSeconds) {
+    static @Nullable String validate(@Nullable AllocType type, long ttlSeconds, long poolTtlSeconds) {
         if (ttlSeconds < 0) {
             return "must not be negative, but is " + ttlSeconds;
         }
@@ -37,18 +37,18 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
         return null;
     }
 
-    /** Resolves a request that has passed {@link #problem}. */
-    static LeaseTerms of(@Nullable AllocType type, long ttlSeconds, long poolTtlSeconds) {
+    /** Resolves a request that has passed {@link #validate}. */
+    static RequestedLease of(@Nullable AllocType type, long ttlSeconds, long poolTtlSeconds) {
         long seconds = ttlSeconds > 0 ? ttlSeconds : poolTtlSeconds;
         if (type == AllocType.PERMANENT || (type == null && seconds == 0)) {
-            return new LeaseTerms(AllocType.PERMANENT, 0, type == null);
+            return new RequestedLease(AllocType.PERMANENT, 0, type == null);
         }
         long millis = seconds > Long.MAX_VALUE / MILLIS_PER_SECOND ? Long.MAX_VALUE : seconds * MILLIS_PER_SECOND;
-        return new LeaseTerms(type == null ? AllocType.SESSION : type, millis, false);
+        return new RequestedLease(type == null ? AllocType.SESSION : type, millis, false);
     }
 
     /** Resolves the lifetime of an offer. */
-    static LeaseTerms ofOffer(long ttlSeconds, PoolTerms pool) {
+    static RequestedLease ofOffer(long ttlSeconds, PoolTerms pool) {
         return of(AllocType.SESSION, ttlSeconds, pool.offerSeconds());
     }
 
@@ -57,19 +57,19 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
      * default was removed, a lease is extended by its previous lease time, and an offer is treated as by a
      * confirmation.
      */
-    static LeaseTerms ofRenewal(AllocationRow row, long ttlSeconds, long poolTtlSeconds) {
+    static RequestedLease ofRenewal(AllocationRow row, long ttlSeconds, long poolTtlSeconds) {
         if (row.type() == AllocType.PERMANENT || ttlSeconds > 0 || poolTtlSeconds > 0) {
             return of(row.type(), ttlSeconds, poolTtlSeconds);
         }
-        return row.stage().isOffer() ? of(null, 0, 0) : new LeaseTerms(row.type(), row.leaseMillis(), false);
+        return row.stage().isOffer() ? of(null, 0, 0) : new RequestedLease(row.type(), row.leaseMillis(), false);
     }
 
     /** Returns the deadline of a lease that starts or is extended now, capped at Long.MAX_VALUE; 0 means never. */
     long deadlineMillis(long clockMillis) {
-        return type == AllocType.PERMANENT ? 0 : later(clockMillis, ttlMillis);
+        return type == AllocType.PERMANENT ? 0 : saturatedAdd(clockMillis, ttlMillis);
     }
 
-    private static long later(long clockMillis, long millis) {
+    private static long saturatedAdd(long clockMillis, long millis) {
         return millis > Long.MAX_VALUE - clockMillis ? Long.MAX_VALUE : clockMillis + millis;
     }
 
@@ -92,15 +92,17 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
      * @return the new row, or null if nothing changes
      */
     @Nullable
-    AllocationRow extend(AllocationRow row, Stage stage, Attachment attachment, BatchTransaction draft) {
-        Attachment where = row.attachment().after(attachment);
+    AllocationRow extend(AllocationRow row, Stage stage, Attachment attachment, BatchTransaction transaction) {
+        Attachment newAttachment = row.attachment().after(attachment);
         // A row may be ahead of the clock if it was restored from a backup by a version that did not clamp timestamps.
-        long clockMillis = Math.max(draft.clockMillis(), row.allocatedAtMillis());
-        boolean isKept = isByDefault && !row.stage().isOffer() && !row.endedBy(clockMillis);
-        AllocType strongest = !isKept && type.code() > row.type().code() ? type : row.type();
+        long clockMillis = Math.max(transaction.clockMillis(), row.allocatedAtMillis());
+        boolean keepsLeaseTime = isByDefault && !row.stage().isOffer() && !row.endedBy(clockMillis);
+        AllocType strongest = !keepsLeaseTime && type.code() > row.type().code() ? type : row.type();
         boolean isPermanent = strongest == AllocType.PERMANENT;
-        boolean isUsed = !isKept || !attachment.gateway().isEmpty();
-        long extended = isUsed ? later(clockMillis, isKept ? row.leaseMillis() : ttlMillis) : row.expiresAtMillis();
+        boolean isUsed = !keepsLeaseTime || !attachment.gateway().isEmpty();
+        long extended = isUsed
+                ? saturatedAdd(clockMillis, keepsLeaseTime ? row.leaseMillis() : ttlMillis)
+                : row.expiresAtMillis();
         long deadline = isPermanent ? 0 : Math.max(row.expiresAtMillis(), extended);
         boolean isRenewed = isPermanent ? row.expiresAtMillis() != 0 : isUsed;
         long renewed = isRenewed ? clockMillis : row.renewedAtMillis();
@@ -108,15 +110,15 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
                 && deadline == row.expiresAtMillis()
                 && renewed == row.renewedAtMillis()
                 && stage == row.stage()
-                && where.equals(row.attachment())) {
+                && newAttachment.equals(row.attachment())) {
             return null;
         }
         long leaseMillis = isPermanent ? 0 : deadline - clockMillis;
         return new AllocationRow(
                 strongest,
                 row.causalLength(),
-                draft.incarnation(),
-                draft.seq(),
+                transaction.incarnation(),
+                transaction.seq(),
                 row.commandId(),
                 row.owner(),
                 row.mac(),
@@ -124,8 +126,8 @@ record LeaseTerms(AllocType type, long ttlMillis, boolean isByDefault) {
                 renewed,
                 deadline,
                 stage,
-                where,
-                where.equals(row.attachment()) ? row.attachedAtMillis() : clockMillis,
+                newAttachment,
+                newAttachment.equals(row.attachment()) ? row.attachedAtMillis() : clockMillis,
                 deadline == row.expiresAtMillis() ? row.leaseMillis() : leaseMillis,
                 row.usage());
     }

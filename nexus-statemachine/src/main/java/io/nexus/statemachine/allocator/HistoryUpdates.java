@@ -29,33 +29,33 @@ import org.jspecify.annotations.Nullable;
  * each reservation that ends. An entry of zero duration gets no row, so no two allocations of a unit, and no two
  * reservations, have the same end time. An instance lives for one batch.
  */
-final class HistoryNotes {
+final class HistoryUpdates {
     /** The most reservation entries of one batch. More end at once only when a pool is deleted or shrunk. */
     static final int RESERVATIONS_MAX = 8_192;
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    private static final Set<EndReason> GIVEN_BACK =
+    private static final Set<EndReason> RELEASE_REASONS =
             EnumSet.of(EndReason.RELEASED, EndReason.GATEWAY_RELEASED, EndReason.DECLINED);
 
     private final Rows rows;
     private final long nowMillis;
     private final List<RowUpdate> updates = new ArrayList<>();
-    private final Set<ByteBuffer> forgotten = new HashSet<>(); // keys; never iterated
+    private final Set<ByteBuffer> deleted = new HashSet<>(); // keys; never iterated
     private final NavigableMap<byte[], byte[]> added =
             new TreeMap<>(Arrays::compareUnsigned); // rows added by the updates indexed so far
-    private int lookedThrough;
+    private int indexedUpdates;
     private int reservations;
 
     /** A history row. The kind of its key says whether it describes an allocation or a reservation. */
     @SuppressWarnings("ArrayRecordComponent")
-    record Past(long beganMillis, byte[] key, byte[] value) {
-        static Past of(byte[] key, byte[] value) {
-            boolean isTenure = RowKeys.kind(key) == RowKeys.HISTORY;
-            long began = isTenure
+    record Entry(long beganMillis, byte[] key, byte[] value) {
+        static Entry of(byte[] key, byte[] value) {
+            boolean isAllocation = RowKeys.kind(key) == RowKeys.HISTORY;
+            long began = isAllocation
                     ? RowKeys.endedAtMillis(key) - HistoryRow.decode(value).heldMillis()
                     : ReservationRow.decode(value).sinceMillis();
-            return new Past(began, key, value);
+            return new Entry(began, key, value);
         }
 
         long endedMillis() {
@@ -63,7 +63,7 @@ final class HistoryNotes {
         }
     }
 
-    HistoryNotes(Rows rows, long nowMillis) {
+    HistoryUpdates(Rows rows, long nowMillis) {
         this.rows = rows;
         this.nowMillis = nowMillis;
     }
@@ -73,10 +73,10 @@ final class HistoryNotes {
      *
      * @param endedAtMillis now, or the earlier time of the BNG release that ended it
      */
-    void note(UnitChange held, EndReason reason, long endedAtMillis) {
-        AllocationRow row = held.row();
-        if (held.pool().terms().historySeconds() > 0 && row.attachedAtMillis() < endedAtMillis) {
-            byte[] key = RowKeys.history(held.pool().instance(), held.unit(), endedAtMillis);
+    void add(UnitState unitState, EndReason reason, long endedAtMillis) {
+        AllocationRow row = unitState.row();
+        if (unitState.pool().terms().historySeconds() > 0 && row.attachedAtMillis() < endedAtMillis) {
+            byte[] key = RowKeys.history(unitState.pool().instance(), unitState.unit(), endedAtMillis);
             updates.add(new RowUpdate(
                     key, null, HistoryRow.of(row, reason, endedAtMillis).encode()));
         }
@@ -86,7 +86,7 @@ final class HistoryNotes {
      * Adds the history entry of a reservation that ends now. A change set has room for {@value #RESERVATIONS_MAX} of
      * them; the batch drops any more.
      */
-    void note(PoolState pool, long unit, ReservationRow ended) {
+    void add(PoolState pool, long unit, ReservationRow ended) {
         if (pool.terms().historySeconds() > 0
                 && ended.sinceMillis() < nowMillis
                 && ++reservations <= RESERVATIONS_MAX) {
@@ -111,15 +111,15 @@ final class HistoryNotes {
 
     /** Returns the unit's first allocation entry that ended after this time, including this batch's, or null. */
     @Nullable
-    Past firstAfter(PoolState pool, long unit, long millis) {
+    Entry firstAfter(PoolState pool, long unit, long millis) {
         return firstFrom(RowKeys.history(pool.instance(), unit, millis + 1));
     }
 
     /** Returns the unit's last allocation entry if it ended after this time, otherwise null. */
     @Nullable
-    Past lastAfter(PoolState pool, long unit, long millis) {
-        Past last = null;
-        for (Past next = firstAfter(pool, unit, millis); next != null; ) {
+    Entry lastAfter(PoolState pool, long unit, long millis) {
+        Entry last = null;
+        for (Entry next = firstAfter(pool, unit, millis); next != null; ) {
             last = next;
             next = firstAfter(pool, unit, next.endedMillis());
         }
@@ -130,16 +130,16 @@ final class HistoryNotes {
      * Returns true if the history shows that the holder of an imported allocation released the unit later. A local
      * expiry does not count, because the lease may have been renewed at the source.
      */
-    boolean isGivenBackSince(PoolState pool, long unit, AllocationRow theirs) {
-        Past next = firstAfter(pool, unit, theirs.attachedAtMillis());
-        while (next != null && !isGivenBack(HistoryRow.decode(next.value), theirs.owner())) {
+    boolean isReleasedSince(PoolState pool, long unit, AllocationRow imported) {
+        Entry next = firstAfter(pool, unit, imported.attachedAtMillis());
+        while (next != null && !isRelease(HistoryRow.decode(next.value), imported.owner())) {
             next = firstAfter(pool, unit, next.endedMillis());
         }
         return next != null;
     }
 
-    private static boolean isGivenBack(HistoryRow past, Identity owner) {
-        return GIVEN_BACK.contains(past.reason()) && past.owner().equals(owner);
+    private static boolean isRelease(HistoryRow entry, Identity holder) {
+        return RELEASE_REASONS.contains(entry.reason()) && entry.owner().equals(holder);
     }
 
     /** Returns true if the history shows a reservation of the unit that ended after this time. */
@@ -148,22 +148,22 @@ final class HistoryNotes {
     }
 
     /** Returns the first entry at or after the key that has the same kind and unit, or null. */
-    private @Nullable Past firstFrom(byte[] key) {
-        for (; lookedThrough < updates.size(); lookedThrough++) {
-            RowUpdate update = updates.get(lookedThrough);
+    private @Nullable Entry firstFrom(byte[] key) {
+        for (; indexedUpdates < updates.size(); indexedUpdates++) {
+            RowUpdate update = updates.get(indexedUpdates);
             if (update.after() != null) {
                 added.put(update.key(), update.after());
             }
         }
-        List<Past> stored = new ArrayList<>(1);
+        List<Entry> stored = new ArrayList<>(1);
         rows.scan(RowKeys.ofUnit(key), key, (found, value) -> {
-            stored.add(Past.of(found.clone(), value.clone()));
+            stored.add(Entry.of(found.clone(), value.clone()));
             return false;
         });
-        Past before = stored.isEmpty() ? null : stored.get(0);
+        Entry before = stored.isEmpty() ? null : stored.get(0);
         Map.Entry<byte[], byte[]> next = added.ceilingEntry(key);
         boolean isOfUnit = next != null && RowKeys.isOfOneUnit(next.getKey(), key);
-        Past ofBatch = isOfUnit ? Past.of(next.getKey(), next.getValue()) : null;
+        Entry ofBatch = isOfUnit ? Entry.of(next.getKey(), next.getValue()) : null;
         boolean isEarlier = ofBatch != null && (before == null || Arrays.compareUnsigned(ofBatch.key, before.key) < 0);
         return isEarlier ? ofBatch : before;
     }
@@ -171,45 +171,45 @@ final class HistoryNotes {
     /**
      * Adds an imported entry unless the same entry exists.
      *
-     * @param changes false only checks the entry
+     * @param write false only checks the entry
      * @return false if the entry overlaps a different entry of the unit
      */
-    boolean enter(Past past, boolean changes) {
-        Past next = firstFrom(RowKeys.endingAt(past.key, past.beganMillis + 1));
-        if (next != null && next.beganMillis < past.endedMillis()) {
-            return Arrays.equals(next.key, past.key) && Arrays.equals(next.value, past.value);
+    boolean addImported(Entry entry, boolean write) {
+        Entry next = firstFrom(RowKeys.endingAt(entry.key, entry.beganMillis + 1));
+        if (next != null && next.beganMillis < entry.endedMillis()) {
+            return Arrays.equals(next.key, entry.key) && Arrays.equals(next.value, entry.value);
         }
-        if (changes) {
-            updates.add(new RowUpdate(past.key, null, past.value));
+        if (write) {
+            updates.add(new RowUpdate(entry.key, null, entry.value));
         }
         return true;
     }
 
     /* --------------- retention --------------- */
 
-    Outcome forget(ForgetHistory command, @Nullable PoolState pool) {
+    Outcome delete(ForgetHistory command, @Nullable PoolState pool) {
         boolean changed = false;
         for (int i = 0; pool != null && i < command.units().length; i++) {
             long unit = command.units()[i];
             long ended = command.ended()[i];
-            if (pool.isInside(unit) && isPast(pool, ended)) {
-                changed |= forget(RowKeys.history(pool.instance(), unit, ended))
-                        || forget(RowKeys.pastReservation(pool.instance(), unit, ended));
+            if (pool.isInside(unit) && isBeyondRetention(pool, ended)) {
+                changed |= delete(RowKeys.history(pool.instance(), unit, ended))
+                        || delete(RowKeys.pastReservation(pool.instance(), unit, ended));
             }
         }
         return changed ? Accepted.CHANGED : Accepted.UNCHANGED;
     }
 
     /** Returns true if an entry with this end time is older than the pool's retention period. */
-    boolean isPast(PoolState pool, long endedAtMillis) {
+    boolean isBeyondRetention(PoolState pool, long endedAtMillis) {
         return endedAtMillis >= 0
                 && endedAtMillis < nowMillis
                 && nowMillis - endedAtMillis >= pool.terms().historySeconds() * MILLIS_PER_SECOND;
     }
 
-    private boolean forget(byte[] key) {
+    private boolean delete(byte[] key) {
         byte[] value = rows.get(key);
-        if (value == null || !forgotten.add(ByteBuffer.wrap(key))) {
+        if (value == null || !deleted.add(ByteBuffer.wrap(key))) {
             return false;
         }
         updates.add(new RowUpdate(key, value, null));

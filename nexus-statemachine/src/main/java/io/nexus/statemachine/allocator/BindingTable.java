@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the pool group rows of a home segment: group revisions and claims. Reads include the changes of the
  * current batch. An instance lives for one batch.
  */
-final class SeatBook {
+final class BindingTable {
     private final Rows rows;
     private final Map<ByteBuffer, RowUpdate> updates = new LinkedHashMap<>();
 
-    SeatBook(Rows rows) {
+    BindingTable(Rows rows) {
         this.rows = rows;
     }
 
@@ -40,15 +40,15 @@ final class SeatBook {
 
     /** Returns the allocation in another segment that the subscriber has claimed as its binding, or null. */
     @Nullable
-    Allocation claimed(int group, Identity owner) {
-        byte[] row = get(SeatKeys.seat(group, owner));
+    Allocation claimed(int group, Identity holder) {
+        byte[] row = get(SeatKeys.seat(group, holder));
         Allocation claimed = row == null ? null : SeatRow.decode(row).claimed();
-        return claimed != null && claimed.owner().equals(owner) ? claimed : null;
+        return claimed != null && claimed.owner().equals(holder) ? claimed : null;
     }
 
     /** Stores the subscriber's claim, or deletes it if the allocation is null. */
-    void claim(int group, Identity owner, @Nullable Allocation seat) {
-        put(SeatKeys.seat(group, owner), seat == null ? null : new SeatRow(seat).encode());
+    void claim(int group, Identity holder, @Nullable Allocation binding) {
+        put(SeatKeys.seat(group, holder), binding == null ? null : new SeatRow(binding).encode());
     }
 
     private byte @Nullable [] get(byte[] key) {

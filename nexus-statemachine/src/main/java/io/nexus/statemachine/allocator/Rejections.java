@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Creates a segment's rejections and runs the checks that several commands share. A message names no subscriber other
  * than the caller's. Users read these messages, and replicas store them: see {@link Rejected}.
  */
-final class Refusals {
+final class Rejections {
     private static final int UTF8_BYTES_PER_CHAR_MAX = 3;
 
-    private Refusals() {}
+    private Rejections() {}
 
     static Rejected unknownPool(int instance) {
         return Rejected.because(Reason.NO_SUCH_POOL, "Pool instance %d does not exist in this segment.", instance);
@@ -42,17 +42,17 @@ final class Refusals {
      * Returns null if the identity, MAC address and attachment fit into a row. The API validates requests too, but the
      * engine does not trust a log entry.
      */
-    static @Nullable Rejected ofOwner(Identity owner, byte[] mac, Attachment attachment) {
+    static @Nullable Rejected validateHolder(Identity holder, byte[] mac, Attachment attachment) {
         if (!attachment.isPossible()) {
             return invalid(
                     "gateway_id",
                     "must be at most " + Attachment.GATEWAY_BYTES_MAX + " bytes long, and circuit_id at most "
                             + Attachment.CIRCUIT_BYTES_MAX);
         }
-        if (!isPossible(owner.subscriber())) {
+        if (!isValidSubscriber(holder.subscriber())) {
             return invalid("subscriber_id", "must be 1 to " + AllocationRow.SUBSCRIBER_BYTES_MAX + " bytes long");
         }
-        if (owner.duid().length > AllocationRow.DUID_BYTES_MAX) {
+        if (holder.duid().length > AllocationRow.DUID_BYTES_MAX) {
             return invalid("duid", "must be at most " + AllocationRow.DUID_BYTES_MAX + " octets long");
         }
         return mac.length == 0 || mac.length == AllocationRow.MAC_BYTES
@@ -60,7 +60,7 @@ final class Refusals {
                 : invalid("mac", "must be six octets long");
     }
 
-    private static boolean isPossible(String subscriber) {
+    private static boolean isValidSubscriber(String subscriber) {
         boolean isSurelyShort = subscriber.length() <= AllocationRow.SUBSCRIBER_BYTES_MAX / UTF8_BYTES_PER_CHAR_MAX;
         return !subscriber.isEmpty()
                 && (isSurelyShort
@@ -68,7 +68,7 @@ final class Refusals {
     }
 
     /** Rejects a prefix that is not a unit of the pool. */
-    static Rejected notOfPool(PoolState pool, Prefix prefix) {
+    static Rejected notInPool(PoolState pool, Prefix prefix) {
         AddressPlan plan = pool.plan();
         if (!pool.entry().spec().contains(prefix)) {
             return invalid(
@@ -85,11 +85,11 @@ final class Refusals {
         return new Rejected(Reason.INVALID_FIELD, field, field + ": " + detail);
     }
 
-    static Rejected idReused(String what) {
+    static Rejected idReused(String earlierUse) {
         return new Rejected(
                 Reason.REQUEST_ID_REUSED,
                 "request_id",
-                "The request id was already used for " + what + ". Use a new request id.");
+                "The request id was already used for " + earlierUse + ". Use a new request id.");
     }
 
     /**
@@ -106,7 +106,7 @@ final class Refusals {
                     poolId);
         }
         int reserved = pool.reservations().size();
-        return pool.leftovers().count() == 0 && reserved == 0
+        return pool.holds().count() == 0 && reserved == 0
                 ? Rejected.because(
                         Reason.POOL_EXHAUSTED,
                         "Pool %s is exhausted: all %d addresses are allocated.",
@@ -117,7 +117,7 @@ final class Refusals {
                         "Pool %s is exhausted: %d allocated, %d on hold, quarantined or declined%s.%s",
                         poolId,
                         pool.allocated(),
-                        pool.leftovers().count(),
+                        pool.holds().count(),
                         reserved == 0 ? "" : ", " + reserved + " reserved",
                         waitMillis == 0
                                 ? ""
@@ -129,26 +129,26 @@ final class Refusals {
         return Rejected.because(
                 Reason.OVERLOADED,
                 "A BNG release is still ending %d allocations in pool %s. Try again shortly.",
-                pool.sessions().left(),
+                pool.gatewayIds().pendingUnits(),
                 pool.entry().spec().id());
     }
 
-    static Rejected limit(PoolState pool, Identity owner) {
+    static Rejected subscriberLimit(PoolState pool, Identity holder) {
         return Rejected.because(
                 Reason.SUBSCRIBER_LIMIT,
                 "Subscriber %s has reached the limit of %d allocations per subscriber in pool %s.",
-                owner.subscriber(),
+                holder.subscriber(),
                 pool.terms().subscriberLimit(),
                 pool.entry().spec().id());
     }
 
-    static Rejected holdsAnother(UnitChange held) {
+    static Rejected holdsAnother(UnitState unitState) {
         return Rejected.because(
                 Reason.ADDRESS_TAKEN,
                 "Subscriber %s already holds %s in pool %s. Release it to get another address.",
-                held.row().owner().subscriber(),
-                held.allocation().prefix(),
-                held.pool().entry().spec().id());
+                unitState.row().owner().subscriber(),
+                unitState.allocation().prefix(),
+                unitState.pool().entry().spec().id());
     }
 
     static Rejected taken(PoolState pool, long unit) {
@@ -176,7 +176,7 @@ final class Refusals {
                 pool.plan().prefix(unit));
     }
 
-    static Rejected held(PoolState pool, long unit) {
+    static Rejected onHold(PoolState pool, long unit) {
         return Rejected.because(
                 Reason.ADDRESS_HELD,
                 "%s is on hold for its last holder.",
@@ -198,38 +198,38 @@ final class Refusals {
     }
 
     /** The message omits the current generation, so a duplicate gets the same outcome even if that changes again. */
-    static Rejected generationChanged(PoolState pool, Identity owner, int generation) {
+    static Rejected generationChanged(PoolState pool, Identity holder, int generation) {
         return Rejected.because(
                 Reason.GENERATION_CHANGED,
                 "The allocation of subscriber %s in pool %s is not generation %d. It has been released and"
                         + " allocated again.",
-                owner.subscriber(),
+                holder.subscriber(),
                 pool.entry().spec().id(),
                 generation);
     }
 
     /** Also applies if the allocation is at another BNG, so a duplicate gets the same outcome after that has ended. */
-    static Rejected nothingHeldAt(PoolState pool, Identity owner, String gateway) {
+    static Rejected noAllocationAt(PoolState pool, Identity holder, String gateway) {
         return Rejected.because(
                 Reason.NO_SUCH_ALLOCATION,
                 "Subscriber %s has no such allocation in pool %s at BNG %s.",
-                owner.subscriber(),
+                holder.subscriber(),
                 pool.entry().spec().id(),
                 gateway);
     }
 
-    static Rejected nothingHeld(PoolState pool, Identity owner, @Nullable Prefix prefix) {
+    static Rejected noAllocation(PoolState pool, Identity holder, @Nullable Prefix prefix) {
         String poolId = pool.entry().spec().id();
         return prefix == null
                 ? Rejected.because(
                         Reason.NO_SUCH_ALLOCATION,
                         "Subscriber %s has no allocation in pool %s.",
-                        owner.subscriber(),
+                        holder.subscriber(),
                         poolId)
                 : Rejected.because(
                         Reason.NO_SUCH_ALLOCATION,
                         "Subscriber %s does not hold %s in pool %s.",
-                        owner.subscriber(),
+                        holder.subscriber(),
                         prefix,
                         poolId);
     }

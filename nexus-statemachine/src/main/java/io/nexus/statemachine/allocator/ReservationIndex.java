@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Indexes a pool's reservations by unit and by claimant. An empty index costs nothing. Single-threaded. */
-final class Reservations {
+final class ReservationIndex {
     /** The most reservations in one pool. The limit exists because all of them are in memory. */
     static final int RESERVATIONS_MAX = 65_536;
 
@@ -36,7 +36,7 @@ final class Reservations {
 
     /** Returns the claimant for which the unit is reserved, or null. */
     @Nullable
-    Claimant at(long unit) {
+    Claimant claimantOf(long unit) {
         return byUnit.get(unit);
     }
 
@@ -46,19 +46,19 @@ final class Reservations {
     }
 
     /** Returns the unit that is reserved for exactly this claimant, or {@link UnitBitmap#NONE}. */
-    long of(Claimant claimant) {
+    long unitOf(Claimant claimant) {
         return byClaimant.getOrDefault(claimant, UnitBitmap.NONE);
     }
 
     /** Returns a client's reserved unit, matched by subscriber id, then DUID, then MAC, or {@link UnitBitmap#NONE}. */
-    long of(Identity owner, byte[] mac) {
+    long unitOf(Identity holder, byte[] mac) {
         if (byUnit.isEmpty()) {
             return UnitBitmap.NONE;
         }
-        long unit = of(Claimant.subscriber(owner.subscriber()));
-        if (unit == UnitBitmap.NONE && owner.duid().length > 0) {
-            unit = of(Claimant.duid(owner.duid(), owner.iaid()));
+        long unit = unitOf(Claimant.subscriber(holder.subscriber()));
+        if (unit == UnitBitmap.NONE && holder.duid().length > 0) {
+            unit = unitOf(Claimant.duid(holder.duid(), holder.iaid()));
         }
-        return unit == UnitBitmap.NONE && mac.length > 0 ? of(Claimant.mac(mac)) : unit;
+        return unit == UnitBitmap.NONE && mac.length > 0 ? unitOf(Claimant.mac(mac)) : unit;
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the end. It only proposes ForgetHistory commands, and apply checks each row again. Any thread may call it; a slice
  * blocks for one short read.
  */
-final class HistorySweep {
+final class HistorySweeper {
     static final int ROWS_PER_SLICE = 1_024;
     static final long PAUSE_MILLIS = 5_000;
     /**
@@ -29,18 +29,18 @@ final class HistorySweep {
     private static final byte[] START = RowKeys.allOf(RowKeys.HISTORY);
     private static final byte[] RESERVATIONS = RowKeys.allOf(RowKeys.PAST_RESERVATION); // sorts after HISTORY
 
-    private final Map<Integer, Long> keptSeconds = new ConcurrentHashMap<>(); // by instance
+    private final Map<Integer, Long> retentionSeconds = new ConcurrentHashMap<>(); // by instance
     private byte[] next = START;
     private long lastMillis;
     private long pauseMillis = PAUSE_MILLIS;
 
     void clear() {
-        keptSeconds.clear();
+        retentionSeconds.clear();
     }
 
     /** Sets the retention period of a pool's history. */
-    void keep(int instance, long seconds) {
-        keptSeconds.put(instance, seconds);
+    void setRetention(int instance, long seconds) {
+        retentionSeconds.put(instance, seconds);
     }
 
     synchronized List<Command> due(@Nullable Rows rows, long nowMillis) {
@@ -50,11 +50,11 @@ final class HistorySweep {
         lastMillis = nowMillis;
         Slice slice = new Slice(nowMillis);
         if (RowKeys.kind(next) == RowKeys.HISTORY) {
-            rows.scan(START, next, slice::take);
+            rows.scan(START, next, slice::visit);
             next = RESERVATIONS;
         }
         if (slice.seen < ROWS_PER_SLICE) {
-            rows.scan(RESERVATIONS, next, slice::take);
+            rows.scan(RESERVATIONS, next, slice::visit);
         }
         next = slice.seen < ROWS_PER_SLICE ? START : slice.last;
         pauseMillis = slice.found > ROWS_PER_SLICE / 2 ? SHORT_PAUSE_MILLIS : PAUSE_MILLIS;
@@ -64,7 +64,7 @@ final class HistorySweep {
     /** The rows of one scan. */
     private final class Slice {
         private final long nowMillis;
-        private final Map<Integer, List<byte[]>> past = new TreeMap<>();
+        private final Map<Integer, List<byte[]>> expiredKeys = new TreeMap<>();
         private byte[] last = START;
         private int seen;
         private int found;
@@ -73,11 +73,13 @@ final class HistorySweep {
             this.nowMillis = nowMillis;
         }
 
-        boolean take(byte[] key, byte[] value) {
+        boolean visit(byte[] key, byte[] value) {
             int instance = RowKeys.instance(key);
             long age = nowMillis - RowKeys.endedAtMillis(key);
-            if (age >= keptSeconds.getOrDefault(instance, Long.MAX_VALUE / MILLIS_PER_SECOND) * MILLIS_PER_SECOND) {
-                past.computeIfAbsent(instance, i -> new ArrayList<>()).add(key.clone());
+            if (age
+                    >= retentionSeconds.getOrDefault(instance, Long.MAX_VALUE / MILLIS_PER_SECOND)
+                            * MILLIS_PER_SECOND) {
+                expiredKeys.computeIfAbsent(instance, i -> new ArrayList<>()).add(key.clone());
                 found++;
             }
             last = key.clone();
@@ -86,7 +88,7 @@ final class HistorySweep {
 
         List<Command> commands() {
             List<Command> commands = new ArrayList<>();
-            past.forEach((instance, keys) -> commands.add(new ForgetHistory(
+            expiredKeys.forEach((instance, keys) -> commands.add(new ForgetHistory(
                     instance,
                     keys.stream().mapToLong(RowKeys::unit).toArray(),
                     keys.stream().mapToLong(RowKeys::endedAtMillis).toArray())));

@@ -20,35 +20,39 @@ import org.roaringbitmap.RoaringBitmap;
  * shrinks, its address plan withholds all units outside the remaining range: their holders keep and renew them, but
  * none is newly allocated. An instance lives for one batch.
  */
-final class Shrinking {
-    private final BatchTransaction draft;
-    private final CommandDeduplicator replays;
-    private final GatewayReleases releases;
-    private final RestoredPools restored;
+final class ShrinkHandler {
+    private final BatchTransaction transaction;
+    private final CommandDeduplicator deduplicator;
+    private final BngReleaseHandler bngReleases;
+    private final RestoreProgress restoreProgress;
 
-    Shrinking(BatchTransaction draft, CommandDeduplicator replays, GatewayReleases releases, RestoredPools restored) {
-        this.draft = draft;
-        this.replays = replays;
-        this.releases = releases;
-        this.restored = restored;
+    ShrinkHandler(
+            BatchTransaction transaction,
+            CommandDeduplicator deduplicator,
+            BngReleaseHandler bngReleases,
+            RestoreProgress restoreProgress) {
+        this.transaction = transaction;
+        this.deduplicator = deduplicator;
+        this.bngReleases = bngReleases;
+        this.restoreProgress = restoreProgress;
     }
 
     /** Counts the pool's allocations outside the remaining range. */
-    static long leaving(PoolState pool) {
+    static long countOutside(PoolState pool) {
         List<UnitRange> staying = pool.plan().stayingUnits();
         if (staying.get(0).count() == pool.plan().unitCount()) {
             return 0;
         }
         long leaving = pool.allocated();
         for (UnitRange range : staying) {
-            leaving -= pool.given().rangeCardinality(range.first(), range.last() + 1);
+            leaving -= pool.allocatedUnits().rangeCardinality(range.first(), range.last() + 1);
         }
         return leaving;
     }
 
     /** Counts the allocations inside the remaining range, which determine the pool's utilization. */
-    static long staying(PoolState pool) {
-        return pool.allocated() - leaving(pool);
+    static long countInside(PoolState pool) {
+        return pool.allocated() - countOutside(pool);
     }
 
     /**
@@ -57,21 +61,21 @@ final class Shrinking {
      */
     Outcome decide(ShrinkPool command, @Nullable PoolState pool) {
         if (pool == null) {
-            return Refusals.unknownPool(command.instance());
+            return Rejections.unknownPool(command.instance());
         }
         if (pool.isSealed()) {
-            return Refusals.sealed(pool);
+            return Rejections.sealed(pool);
         }
         String id = pool.entry().spec().id();
         if (pool.entry().revision() != command.revision()) {
             return Rejected.because(
                     Reason.POOL_CHANGED, "Pool %s changed while the request was in flight. Try again.", id);
         }
-        if (isFilling(pool, restored)) {
+        if (isRestoring(pool, restoreProgress)) {
             return Rejected.because(
                     Reason.SEGMENT_RECOVERING, "Pool %s is being restored from a backup. Try again shortly.", id);
         }
-        long leaving = leaving(pool);
+        long leaving = countOutside(pool);
         if (leaving > 0) {
             return Rejected.because(
                     Reason.POOL_IN_USE,
@@ -82,9 +86,9 @@ final class Shrinking {
         PoolEntry shrunk = pool.entry().shrunk();
         boolean changes = !shrunk.equals(pool.entry());
         if (changes) {
-            pool.amend(shrunk);
-            draft.pools().put(pool, false, draft.clockMillis());
-            forgetOrder(pool);
+            pool.update(shrunk);
+            transaction.pools().put(pool, false, transaction.clockMillis());
+            expireRemovedHolds(pool);
         }
         return Accepted.of(changes, shrunk);
     }
@@ -92,12 +96,12 @@ final class Shrinking {
     /**
      * Returns true if no allocation may be restored into the unit, because a shrink checks the removed range only once.
      */
-    static boolean isClosed(PoolState pool, long unit, RestoredPools restored) {
-        return !pool.plan().stays(unit) && (pool.plan().isGivenUp(unit) || !isFilling(pool, restored));
+    static boolean isClosed(PoolState pool, long unit, RestoreProgress restoreProgress) {
+        return !pool.plan().stays(unit) && (pool.plan().isGivenUp(unit) || !isRestoring(pool, restoreProgress));
     }
 
-    private static boolean isFilling(PoolState pool, RestoredPools restored) {
-        Restoration restoration = restored.of(pool.instance());
+    private static boolean isRestoring(PoolState pool, RestoreProgress restoreProgress) {
+        Restoration restoration = restoreProgress.of(pool.instance());
         return restoration != null && restoration.stage() == Restoration.Stage.FILLING;
     }
 
@@ -106,49 +110,49 @@ final class Shrinking {
      * usual. The range has allocations only if the segment was rebuilt from an older replica; these are out of date and
      * end too. If the pool is shrinking again, the range of that shrink still belongs to it.
      */
-    void giveUp(PoolState pool) {
+    void clearRemovedRange(PoolState pool) {
         List<UnitRange> own = pool.plan().ownUnits();
         if (own.get(0).count() == pool.plan().unitCount()) {
             return;
         }
-        RoaringBitmap lost = pool.given().clone();
+        RoaringBitmap lost = pool.allocatedUnits().clone();
         own.forEach(range -> lost.remove(range.first(), range.last() + 1));
-        lost.forEach((int bit) -> end(draft.at(pool, bit & RowKeys.UNIT_MAX)));
+        lost.forEach((int bit) -> end(transaction.unit(pool, bit & RowKeys.UNIT_MAX)));
         pool.reservations().units().stream()
                 .filter(pool.plan()::isGivenUp)
-                .forEach(unit -> draft.unreserve(pool, unit));
-        forgetOrder(pool);
+                .forEach(unit -> transaction.unreserve(pool, unit));
+        expireRemovedHolds(pool);
     }
 
     /**
      * Ends as many allocations as a batch has room for. The catalogue has deleted the pool, but the segment was rebuilt
      * from a state in which the pool was not empty yet.
      */
-    void giveUpAll(PoolState pool) {
-        long rows = Math.min(pool.allocated(), GatewayReleases.ROWS_PER_BATCH);
-        for (int bit : pool.given().limit((int) rows)) {
-            end(draft.at(pool, bit & RowKeys.UNIT_MAX));
+    void endAllocations(PoolState pool) {
+        long rows = Math.min(pool.allocated(), BngReleaseHandler.ROWS_PER_BATCH);
+        for (int bit : pool.allocatedUnits().limit((int) rows)) {
+            end(transaction.unit(pool, bit & RowKeys.UNIT_MAX));
         }
     }
 
     /** Ends an allocation. If a cutoff has ended it already, the cutoff is applied instead, to keep its count right. */
-    private void end(UnitChange held) {
-        if (!releases.settle(held)) {
-            replays.rememberEnd(held, draft.clockMillis());
-            draft.end(held, null, EndReason.SUPERSEDED);
+    private void end(UnitState unitState) {
+        if (!bngReleases.applyCutoff(unitState)) {
+            deduplicator.rememberEnd(unitState, transaction.clockMillis());
+            transaction.end(unitState, null, EndReason.SUPERSEDED);
         }
     }
 
     /** Lets the former rows of removed units expire. A pool with policy LRU would otherwise keep them forever. */
-    private void forgetOrder(PoolState pool) {
+    private void expireRemovedHolds(PoolState pool) {
         if (pool.terms().policy() == AllocPolicy.LRU) {
-            RoaringBitmap givenUp = new RoaringBitmap();
-            pool.leftovers().units().forEach((int bit) -> {
+            RoaringBitmap removed = new RoaringBitmap();
+            pool.holds().units().forEach((int bit) -> {
                 if (pool.plan().isGivenUp(bit & RowKeys.UNIT_MAX)) {
-                    givenUp.add(bit);
+                    removed.add(bit);
                 }
             });
-            draft.await(pool, givenUp);
+            transaction.trackHolds(pool, removed);
         }
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * neither allocates from it nor reports that a subscriber has no allocation in it. An instance lives as long as the
  * engine and is single-threaded.
  */
-final class RestoredPools {
+final class RestoreProgress {
     private final Map<Integer, Restoration> pools = new TreeMap<>(); // by instance
     private final Set<Integer> filling = new HashSet<>(); // never iterated
     private final Map<Integer, Change> changes = new TreeMap<>(); // of this batch
@@ -36,8 +36,8 @@ final class RestoredPools {
     }
 
     /** Loads a stored restoration row. The pool's own row is loaded first. */
-    void found(PoolState pool, byte[] value) {
-        enter(pool, RestorationRow.decode(value).restoration());
+    void load(PoolState pool, byte[] value) {
+        track(pool, RestorationRow.decode(value).restoration());
     }
 
     /** Returns the progress of a pool instance, or null if it has never been restored into. */
@@ -51,29 +51,29 @@ final class RestoredPools {
         if (!next.equals(before)) {
             byte[] row = before == null ? null : new RestorationRow(before).encode();
             changes.putIfAbsent(pool.instance(), new Change(row));
-            enter(pool, next);
+            track(pool, next);
         }
     }
 
     /** Blocks a pool that awaits a restore, if OpenPool reaches the segment before BeginRestore does. */
-    void opened(PoolState pool) {
+    void onPoolOpened(PoolState pool) {
         if (pool.entry().returning()) {
             put(pool, Restoration.AWAITED);
         }
     }
 
     /** Unblocks a pool that was sealed during its restore, because no allocation can be restored into it any more. */
-    void ended(PoolState pool) {
-        Restoration known = pools.get(pool.instance());
-        if (known != null && known.stage() == Stage.FILLING) {
-            put(pool, known.in(Stage.SERVING));
+    void onPoolSealed(PoolState pool) {
+        Restoration progress = pools.get(pool.instance());
+        if (progress != null && progress.stage() == Stage.FILLING) {
+            put(pool, progress.in(Stage.SERVING));
         }
     }
 
-    private void enter(PoolState pool, Restoration restoration) {
+    private void track(PoolState pool, Restoration restoration) {
         pools.put(pool.instance(), restoration);
         boolean isFilling = restoration.stage() == Stage.FILLING;
-        pool.fill(isFilling);
+        pool.setRestoring(isFilling);
         if (isFilling) {
             filling.add(pool.instance());
         } else {
@@ -83,25 +83,25 @@ final class RestoredPools {
 
     /** Returns the rejection for a command that must wait until the allocations are restored, or null. */
     @Nullable
-    Rejected refusal(Command command, BatchTransaction draft, Map<Integer, PoolState> states) {
+    Rejected rejection(Command command, BatchTransaction transaction, Map<Integer, PoolState> states) {
         if (filling.isEmpty()) {
             return null;
         }
-        boolean isAbout = command instanceof Command.ReleaseGateway release && filling.contains(release.instance());
-        for (CommandScope subject : CommandScope.allOf(command)) {
-            PoolState pool = states.get(subject.instance());
-            if (pool != null && subject.owner() != null && draft.find(pool, subject.owner()) != null) {
+        boolean isAffected = command instanceof Command.ReleaseGateway release && filling.contains(release.instance());
+        for (CommandScope scope : CommandScope.allOf(command)) {
+            PoolState pool = states.get(scope.instance());
+            if (pool != null && scope.holder() != null && transaction.find(pool, scope.holder()) != null) {
                 return null;
             }
-            boolean isOfSomebody = subject.owner() != null || subject.prefix() != null;
-            isAbout |= isOfSomebody && filling.contains(subject.instance());
+            boolean namesHolderOrAddress = scope.holder() != null || scope.prefix() != null;
+            isAffected |= namesHolderOrAddress && filling.contains(scope.instance());
         }
-        return isAbout ? restoring() : null;
+        return isAffected ? restoring() : null;
     }
 
     /** Null unless the pool's leases are still being restored. */
     @Nullable
-    Rejected refusalOfPool(int instance) {
+    Rejected rejectionForPool(int instance) {
         return filling.contains(instance) ? restoring() : null;
     }
 

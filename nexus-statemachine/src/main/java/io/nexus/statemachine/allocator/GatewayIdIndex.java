@@ -18,7 +18,7 @@ import org.roaringbitmap.RoaringBitmap;
  * all updated yet. The index is derived from the rows and takes about two bytes per unit and a few hundred per BNG.
  * Single-threaded.
  */
-final class GatewaySessions {
+final class GatewayIdIndex {
     /** The most pending cutoffs in one pool. A release that needs another is rejected as OVERLOADED. */
     static final int CUTOFFS_MAX = 256;
 
@@ -33,8 +33,8 @@ final class GatewaySessions {
         String was = gateway(before);
         String is = gateway(after);
         if (!was.equals(is)) {
-            leave(was, unit);
-            enter(is, unit);
+            remove(was, unit);
+            addUnit(is, unit);
         }
     }
 
@@ -42,13 +42,13 @@ final class GatewaySessions {
         return row instanceof AllocationRow allocation ? allocation.attachment().gateway() : "";
     }
 
-    private void enter(String gateway, long unit) {
+    private void addUnit(String gateway, long unit) {
         if (!gateway.isEmpty()) {
             units.computeIfAbsent(gateway, name -> new RoaringBitmap()).add((int) unit);
         }
     }
 
-    private void leave(String gateway, long unit) {
+    private void remove(String gateway, long unit) {
         RoaringBitmap ofGateway = units.get(gateway);
         if (ofGateway != null) {
             ofGateway.remove((int) unit);
@@ -65,7 +65,7 @@ final class GatewaySessions {
     }
 
     /** Returns up to {@code max} units with this gateway id, in ascending order from {@code unit}. */
-    List<Long> from(String gateway, long unit, int max) {
+    List<Long> unitsFrom(String gateway, long unit, int max) {
         List<Long> found = new ArrayList<>();
         RoaringBitmap ofGateway = units.get(gateway);
         if (ofGateway == null || unit > UNSIGNED) {
@@ -81,34 +81,34 @@ final class GatewaySessions {
 
     /* --------------- cutoffs --------------- */
 
-    boolean isCutOff() {
+    boolean hasCutoffs() {
         return !cutoffs.isEmpty();
     }
 
-    int cutoffs() {
+    int cutoffCount() {
         return cutoffs.size();
     }
 
     /** Returns the oldest cutoff, whose rows are updated next. */
-    Cutoff first() {
+    Cutoff oldestCutoff() {
         return cutoffs.get(0);
     }
 
     /** Returns the cutoff that ended the allocation, or null if none did. */
     @Nullable
-    Cutoff of(AllocationRow row) {
+    Cutoff cutoffOf(AllocationRow row) {
         return cutoffs.isEmpty() || row.attachment().gateway().isEmpty() ? null : row().of(row);
     }
 
     /** Counts the BNG's units that a cutoff has ended and whose rows are not updated yet. */
-    long left(String gateway) {
+    long pendingUnits(String gateway) {
         return cutoffs.stream()
                 .filter(cutoff -> cutoff.gateway().equals(gateway))
                 .mapToLong(Cutoff::left)
                 .sum();
     }
 
-    long left() {
+    long pendingUnits() {
         return cutoffs.isEmpty() ? 0 : row().left();
     }
 
@@ -117,7 +117,7 @@ final class GatewaySessions {
     }
 
     /** Records that one row of the cutoff has been updated, and removes the cutoff after its last row. */
-    void carriedOut(Cutoff cutoff) {
+    void onRowUpdated(Cutoff cutoff) {
         int at = cutoffs.indexOf(cutoff);
         Invariant.check(at >= 0, "the cutoff of seq %d is not pending", cutoff.seq());
         if (cutoff.left() == 1) {
@@ -129,14 +129,16 @@ final class GatewaySessions {
 
     /** Moves the oldest cutoff's cursor to {@code unit}, unless the cutoff with this seq and gateway id is complete. */
     void advance(long seq, String gateway, long unit) {
-        if (!cutoffs.isEmpty() && first().seq() == seq && first().gateway().equals(gateway)) {
-            cutoffs.set(0, first().from(unit));
+        if (!cutoffs.isEmpty()
+                && oldestCutoff().seq() == seq
+                && oldestCutoff().gateway().equals(gateway)) {
+            cutoffs.set(0, oldestCutoff().from(unit));
         }
     }
 
     /* --------------- rows --------------- */
 
-    void found(CutoffsRow row) {
+    void load(CutoffsRow row) {
         Invariant.check(cutoffs.isEmpty(), "a pool has two cutoff rows");
         cutoffs.addAll(row.cutoffs());
         stored = row.encode();

@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one unit during a batch: its stored row and its current row. Only {@link BatchTransaction} changes it.
  */
-final class UnitChange {
+final class UnitState {
     private final PoolState pool;
     private final long unit;
-    private final byte @Nullable [] before;
-    private @Nullable UnitRow now;
+    private final byte @Nullable [] storedRow;
+    private @Nullable UnitRow currentRow;
 
-    UnitChange(PoolState pool, long unit, byte @Nullable [] before, @Nullable UnitRow now) {
+    UnitState(PoolState pool, long unit, byte @Nullable [] storedRow, @Nullable UnitRow currentRow) {
         this.pool = pool;
         this.unit = unit;
-        this.before = before;
-        this.now = now;
+        this.storedRow = storedRow;
+        this.currentRow = currentRow;
     }
 
     PoolState pool() {
@@ -33,39 +33,39 @@ final class UnitChange {
     }
 
     /** Returns the stored row, or null if the unit had none before the batch. */
-    byte @Nullable [] before() {
-        return before;
+    byte @Nullable [] storedRow() {
+        return storedRow;
     }
 
     /** Returns the current row, or null if the unit is free. */
     @Nullable
-    UnitRow now() {
-        return now;
+    UnitRow currentRow() {
+        return currentRow;
     }
 
     boolean isAllocated() {
-        return now instanceof AllocationRow;
+        return currentRow instanceof AllocationRow;
     }
 
     /** Returns the current row of a unit that must be allocated. */
     AllocationRow row() {
         Invariant.check(isAllocated(), "unit %d of pool %d is not allocated", unit, pool.instance());
-        return (AllocationRow) Invariant.present(now, "unit %d of pool %d has no row", unit, pool.instance());
+        return (AllocationRow) Invariant.present(currentRow, "unit %d of pool %d has no row", unit, pool.instance());
     }
 
     /** Returns the row that keeps the unit on hold or in quarantine, or null if the unit is free or allocated. */
     @Nullable
     FormerRow former() {
-        return now instanceof FormerRow former ? former : null;
+        return currentRow instanceof FormerRow former ? former : null;
     }
 
     /** Returns true if the allocation has this generation, or if the argument is 0. */
-    boolean isOf(int generation) {
+    boolean matchesGeneration(int generation) {
         return generation == 0 || row().causalLength() == generation;
     }
 
-    void become(@Nullable UnitRow row) {
-        now = row;
+    void setRow(@Nullable UnitRow row) {
+        currentRow = row;
     }
 
     /** Returns the deduplication entry to record when the allocation ends. */

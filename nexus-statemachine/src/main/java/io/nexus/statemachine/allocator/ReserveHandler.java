@@ -1,0 +1,160 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.command.Command.Reserve;
+import io.nexus.statemachine.command.Command.Unreserve;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Outcome.Accepted;
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.HistoryRow;
+import io.nexus.statemachine.rows.ReservationRow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies Reserve and Unreserve. Both are idempotent, so their ids are not recorded. An instance lives for one batch.
+ */
+final class ReserveHandler {
+    private static final byte[] NO_MAC = {};
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    private final BatchTransaction transaction;
+
+    ReserveHandler(BatchTransaction transaction) {
+        this.transaction = transaction;
+    }
+
+    Outcome reserve(Reserve command, @Nullable PoolState pool) {
+        Rejected rejection = validate(command.instance(), command.prefix(), pool);
+        if (rejection != null || pool == null) {
+            return rejection == null ? Rejections.unknownPool(command.instance()) : rejection;
+        }
+        return pool.plan().isWithheld(pool.plan().unit(command.prefix()).orElseThrow())
+                ? Rejections.withheld(pool, command.prefix())
+                : reserveEvenIfWithheld(command, pool, transaction.clockMillis());
+    }
+
+    /**
+     * Reserves a unit even if the pool withholds it. Such a reservation takes effect when the unit is no longer
+     * withheld.
+     *
+     * @param sinceMillis now, or the original time of a restored reservation
+     */
+    Outcome reserveEvenIfWithheld(Reserve command, PoolState pool, long sinceMillis) {
+        long unit = pool.plan().unit(command.prefix()).orElseThrow();
+        Claimant claimant = command.claimant();
+        Claimant existing = pool.reservations().claimantOf(unit);
+        if (claimant.equals(existing)) {
+            return Accepted.of(false, pool.entry());
+        }
+        if (existing != null) {
+            return Rejected.because(
+                    Reason.ADDRESS_RESERVED, "%s is already reserved for %s.", command.prefix(), existing);
+        }
+        long other = pool.reservations().unitOf(claimant);
+        if (other != UnitBitmap.NONE) {
+            return Rejected.because(
+                    Reason.ADDRESS_RESERVED,
+                    "%s is already reserved for %s, and a client can have only one reservation in a pool.",
+                    pool.plan().prefix(other),
+                    claimant);
+        }
+        if (pool.reservations().size() >= ReservationIndex.RESERVATIONS_MAX) {
+            return Rejections.invalid(
+                    "ip",
+                    "cannot be reserved, because the pool has reached the limit of " + ReservationIndex.RESERVATIONS_MAX
+                            + " reservations");
+        }
+        UnitState unitState = transaction.unit(pool, unit);
+        if (unitState.isAllocated()
+                && !claimant.is(unitState.row().owner(), unitState.row().mac())) {
+            return Rejections.taken(pool, unit);
+        }
+        clearHold(unitState, claimant);
+        pool.reserve(unit, claimant);
+        transaction.pools().put(pool, unit, new ReservationRow(claimant, sinceMillis));
+        return Accepted.of(true, pool.entry());
+    }
+
+    /**
+     * Removes the right to return to a unit that is being reserved. Its quarantine continues, unless the unit is
+     * reserved for its last holder.
+     */
+    private void clearHold(UnitState unitState, Claimant claimant) {
+        FormerRow former = unitState.former();
+        if (former != null && former.kind() != FormerRow.Kind.DECLINED) {
+            boolean isForLastHolder = former.kind().isForItsOwner() && claimant.is(former.owner(), NO_MAC);
+            FormerRow quarantined = isForLastHolder ? null : Remains.withoutRightToReturn(former, transaction);
+            transaction.setFormer(
+                    unitState, former, quarantined == null ? null : Remains.strictQuarantine(quarantined, transaction));
+        }
+    }
+
+    Outcome unreserve(Unreserve command, @Nullable PoolState pool) {
+        Rejected rejection = validate(command.instance(), command.prefix(), pool);
+        if (rejection != null || pool == null) {
+            return rejection == null ? Rejections.unknownPool(command.instance()) : rejection;
+        }
+        long unit = pool.plan().unit(command.prefix()).orElseThrow();
+        Claimant claimant = pool.reservations().claimantOf(unit);
+        if (claimant == null) {
+            return Accepted.of(false, pool.entry());
+        }
+        transaction.unreserve(pool, unit);
+        quarantine(transaction.unit(pool, unit), claimant);
+        return Accepted.of(true, pool.entry());
+    }
+
+    /**
+     * Quarantines a unit whose reservation ends, counting from its last use; a reserved unit had no quarantine. If the
+     * pool keeps history for less than the quarantine, the method assumes that the unit was in use until the history
+     * begins.
+     */
+    private void quarantine(UnitState unitState, Claimant claimant) {
+        PoolState pool = unitState.pool();
+        long now = transaction.clockMillis();
+        long quarantineMillis = pool.terms().quarantineSeconds() * MILLIS_PER_SECOND;
+        long retentionMillis = pool.terms().historySeconds() * MILLIS_PER_SECOND;
+        HistoryUpdates.Entry last = transaction
+                .history()
+                .lastAfter(pool, unitState.unit(), now - Math.min(quarantineMillis, retentionMillis));
+        long ended = last == null ? now - retentionMillis : last.endedMillis();
+        if (unitState.currentRow() == null && ended + quarantineMillis > now) {
+            Identity holder = last == null
+                    ? identityOf(claimant)
+                    : HistoryRow.decode(last.value()).owner();
+            int causalLength = pool.nextCausalLength() - 1;
+            transaction.addFormer(
+                    unitState,
+                    new FormerRow(
+                            FormerRow.Kind.RESTING,
+                            holder,
+                            causalLength,
+                            transaction.incarnation(),
+                            transaction.seq(),
+                            ended,
+                            0,
+                            quarantineMillis));
+        }
+    }
+
+    /** Truncates the claimant's name, because a DUID in hex may be longer than a row's subscriber id. */
+    private static Identity identityOf(Claimant claimant) {
+        String name = claimant.shownName();
+        return Identity.of(name.substring(0, Math.min(name.length(), AllocationRow.SUBSCRIBER_BYTES_MAX)));
+    }
+
+    private static @Nullable Rejected validate(int instance, Prefix prefix, @Nullable PoolState pool) {
+        if (pool == null) {
+            return Rejections.unknownPool(instance);
+        }
+        if (pool.isSealed()) {
+            return Rejections.sealed(pool);
+        }
+        return pool.plan().unit(prefix).isEmpty() ? Rejections.notInPool(pool, prefix) : null;
+    }
+}
