@@ -39,8 +39,8 @@ record BrokenBuild(String name, String module, String source, String right, Stri
             "does not recognise a repeated release",
             "nexus-statemachine",
             "io/nexus/statemachine/allocator/ReleaseHandler.java",
-            "RecentRow.Entry known = replays.find(commandId);",
-            "RecentRow.Entry known = null;");
+            "RecentRow.Entry recorded = deduplicator.find(commandId);",
+            "RecentRow.Entry recorded = null;");
 
     /**
      * @param project the directory with the modules
