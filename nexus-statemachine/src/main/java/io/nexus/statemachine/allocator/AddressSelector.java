@@ -37,24 +37,24 @@ final class AddressSelector {
     /**
      * The input of a selection.
      *
-     * @param unitState the subscriber's allocation in the pool, or the unit that it may return to; null if neither exists
+     * @param current the subscriber's allocation in the pool, or the unit that it may return to; null if neither exists
      * @param requestedUnit the requested unit, or {@link UnitBitmap#NONE} for any
      * @param seed the seed for policy RANDOM
      */
     @SuppressWarnings("ArrayRecordComponent")
-    record Request(Identity holder, byte[] mac, @Nullable UnitState unitState, long requestedUnit, long seed) {}
+    record Request(Identity holder, byte[] mac, @Nullable UnitState current, long requestedUnit, long seed) {}
 
     Selection select(PoolState pool, Request request) {
-        UnitState unitState = request.unitState;
-        boolean holds = unitState != null && unitState.isAllocated();
-        boolean isOwn = holds && unitState != null && unitState.unit() == request.requestedUnit;
+        UnitState current = request.current;
+        boolean holds = current != null && current.isAllocated();
+        boolean isOwn = holds && current != null && current.unit() == request.requestedUnit;
         if (request.requestedUnit != UnitBitmap.NONE && !isOwn && pool.plan().isWithheld(request.requestedUnit)) {
             return notSelected(Rejections.withheld(pool, pool.plan().prefix(request.requestedUnit)));
         }
-        if (holds && unitState != null) {
+        if (holds && current != null) {
             return isOwn || request.requestedUnit == UnitBitmap.NONE
-                    ? new Selected(Prospect.HELD_ALREADY, unitState.unit())
-                    : notSelected(Rejections.holdsAnother(unitState));
+                    ? new Selected(Prospect.HELD_ALREADY, current.unit())
+                    : notSelected(Rejections.holdsAnother(current));
         }
         if (pool.terms().draining()) {
             return notSelected(Rejections.draining(pool));
@@ -79,7 +79,7 @@ final class AddressSelector {
             boolean isOnHold = request.requestedUnit == UnitBitmap.NONE && rejection.reason() != Reason.ADDRESS_TAKEN;
             return isOnHold ? selectAny(pool, request) : notSelected(rejection);
         }
-        boolean isReturn = request.unitState != null && request.unitState.unit() == unit;
+        boolean isReturn = request.current != null && request.current.unit() == unit;
         Prospect prospect = isReturn ? Prospect.RETURNED : Prospect.REQUESTED;
         return new Selected(unit == reserved ? Prospect.RESERVED : prospect, unit);
     }
@@ -118,7 +118,7 @@ final class AddressSelector {
      * free unit by policy, a unit whose hold may be overridden or has ended, and an expired lease.
      */
     private Selection selectAny(PoolState pool, Request request) {
-        UnitState previous = request.unitState;
+        UnitState previous = request.current;
         if (previous != null && !pool.plan().isWithheld(previous.unit())) {
             return new Selected(Prospect.RETURNED, previous.unit());
         }

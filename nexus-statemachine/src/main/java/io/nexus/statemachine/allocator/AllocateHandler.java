@@ -50,7 +50,7 @@ final class AllocateHandler {
             Identity holder,
             byte[] mac,
             @Nullable Prefix requested,
-            RequestedLease terms,
+            RequestedLease lease,
             boolean isOffer,
             Attachment attachment) {}
 
@@ -83,7 +83,7 @@ final class AllocateHandler {
             return Rejections.unknownPool(command.instance());
         }
         String problem = command.ttlSeconds() < 0 ? "must not be negative, but is " + command.ttlSeconds() : null;
-        RequestedLease terms = RequestedLease.ofOffer(command.ttlSeconds(), pool.terms());
+        RequestedLease lease = RequestedLease.ofOffer(command.ttlSeconds(), pool.terms());
         return apply(
                 commandId,
                 new Request(
@@ -91,7 +91,7 @@ final class AllocateHandler {
                         command.owner(),
                         command.mac(),
                         command.requested(),
-                        terms,
+                        lease,
                         true,
                         command.attachment()),
                 problem,
@@ -213,7 +213,7 @@ final class AllocateHandler {
     private AllocationRow newRow(long commandId, Request request, int causalLength, Stage stage) {
         long now = transaction.clockMillis();
         return new AllocationRow(
-                request.terms.type(),
+                request.lease.type(),
                 causalLength,
                 transaction.incarnation(),
                 transaction.seq(),
@@ -222,7 +222,7 @@ final class AllocateHandler {
                 request.mac,
                 now,
                 now,
-                request.terms.deadlineMillis(now),
+                request.lease.deadlineMillis(now),
                 stage,
                 request.attachment);
     }
@@ -230,9 +230,9 @@ final class AllocateHandler {
     /** Handles a new request from a subscriber that already holds the unit. */
     private Outcome extendExisting(long commandId, UnitState unitState, Request request) {
         if (!request.isOffer) {
-            renewHandler.extend(unitState, request.terms, Stage.ACTIVE, request.attachment);
+            renewHandler.extend(unitState, request.lease, Stage.ACTIVE, request.attachment);
         } else if (unitState.row().stage().isOffer()) {
-            renewHandler.extend(unitState, request.terms, unitState.row().stage(), request.attachment);
+            renewHandler.extend(unitState, request.lease, unitState.row().stage(), request.attachment);
         }
         deduplicator.remember(new RecentRow.Repeated(commandId, unitState.row().commandId()));
         return Accepted.of(false, unitState.allocation());

@@ -229,11 +229,11 @@ final class BatchTransaction implements AutoCloseable {
     UnitState allocate(PoolState pool, long unit, AllocationRow row, boolean advancesCursor) {
         UnitState unitState = unit(pool, unit);
         Invariant.check(!unitState.isAllocated(), "unit %d of pool %d is allocated twice", unit, pool.instance());
-        FormerRow left = unitState.former();
-        if (left != null) {
-            unschedule(unitState, left);
+        FormerRow former = unitState.former();
+        if (former != null) {
+            unschedule(unitState, former);
         }
-        pool.allocate(unit, left, advancesCursor);
+        pool.allocate(unit, former, advancesCursor);
         change(unitState, row);
         schedule(unitState, row);
         pools.touch(pool);
@@ -253,10 +253,10 @@ final class BatchTransaction implements AutoCloseable {
     /**
      * Ends an allocation now and adds its history entry.
      *
-     * @param left the row that keeps the unit on hold or in quarantine; null frees the unit
+     * @param former the row that keeps the unit on hold or in quarantine; null frees the unit
      */
-    void end(UnitState unitState, @Nullable FormerRow left, EndReason reason) {
-        end(unitState, left, reason, clockMillis);
+    void end(UnitState unitState, @Nullable FormerRow former, EndReason reason) {
+        end(unitState, former, reason, clockMillis);
     }
 
     /**
@@ -264,17 +264,17 @@ final class BatchTransaction implements AutoCloseable {
      *
      * @param endedAtMillis now, or the earlier time of the BNG release that ended it
      */
-    void end(UnitState unitState, @Nullable FormerRow left, EndReason reason, long endedAtMillis) {
+    void end(UnitState unitState, @Nullable FormerRow former, EndReason reason, long endedAtMillis) {
         history.add(unitState, reason, endedAtMillis);
         unschedule(unitState);
-        unitState.pool().end(unitState.unit(), unitState.row().causalLength(), left);
-        setFormer(unitState, left);
+        unitState.pool().end(unitState.unit(), unitState.row().causalLength(), former);
+        setFormer(unitState, former);
     }
 
     /** Puts a unit that has no row on hold or in quarantine. */
-    void addFormer(UnitState unitState, FormerRow left) {
-        unitState.pool().load(unitState.unit(), left);
-        setFormer(unitState, left);
+    void addFormer(UnitState unitState, FormerRow former) {
+        unitState.pool().load(unitState.unit(), former);
+        setFormer(unitState, former);
     }
 
     /**
@@ -290,16 +290,16 @@ final class BatchTransaction implements AutoCloseable {
 
     /** Removes a subscriber's right to return to a unit, because the subscriber gets another unit. */
     void dropRightToReturn(UnitState previous) {
-        FormerRow left = previous.former();
-        if (left != null) {
-            setFormer(previous, left, Remains.withoutRightToReturn(left, this));
+        FormerRow former = previous.former();
+        if (former != null) {
+            setFormer(previous, former, Remains.withoutRightToReturn(former, this));
         }
     }
 
-    private void setFormer(UnitState unitState, @Nullable FormerRow left) {
-        change(unitState, left);
-        if (left != null) {
-            expiry.put(unitState.pool().instance(), unitState.unit(), left.freeAtMillis());
+    private void setFormer(UnitState unitState, @Nullable FormerRow former) {
+        change(unitState, former);
+        if (former != null) {
+            expiry.put(unitState.pool().instance(), unitState.unit(), former.freeAtMillis());
         }
         pools.touch(unitState.pool());
     }
@@ -317,8 +317,8 @@ final class BatchTransaction implements AutoCloseable {
     }
 
     /** Stops tracking the end of a unit's hold. The row stays, and the unit is reallocated when the pool needs it. */
-    void stopTrackingHold(UnitState unitState, FormerRow left) {
-        unschedule(unitState, left);
+    void stopTrackingHold(UnitState unitState, FormerRow former) {
+        unschedule(unitState, former);
     }
 
     /**
@@ -363,9 +363,9 @@ final class BatchTransaction implements AutoCloseable {
      * Removes a former row from the expiry index. The unit is indexed under its end time, under 0 if its pool is
      * sealed, or not at all if it is no longer tracked.
      */
-    private void unschedule(UnitState unitState, FormerRow left) {
+    private void unschedule(UnitState unitState, FormerRow former) {
         expiry.discard(
-                unitState.pool().instance(), unitState.unit(), unitState.pool().isSealed() ? 0 : left.freeAtMillis());
+                unitState.pool().instance(), unitState.unit(), unitState.pool().isSealed() ? 0 : former.freeAtMillis());
     }
 
     /* --------------- the change set --------------- */

@@ -69,7 +69,7 @@ final class PoolGroupBindingHandler {
         this.releaseHandler = releaseHandler;
     }
 
-    Outcome decide(long commandId, SeatCommand command) {
+    Outcome apply(long commandId, SeatCommand command) {
         if (command instanceof TakeSeat take) {
             Rejected outdated = checkRevision(take.group());
             return outdated == null ? take(commandId, take) : outdated;
@@ -322,12 +322,12 @@ final class PoolGroupBindingHandler {
             return Rejections.invalid("ttl_seconds", problem);
         }
         if (!keep.isOffer()) {
-            RequestedLease terms = RequestedLease.of(keep.type(), keep.ttlSeconds(), poolTtl);
-            renewHandler.extend(unitState, terms, Stage.ACTIVE, keep.attachment());
+            RequestedLease requestedLease = RequestedLease.of(keep.type(), keep.ttlSeconds(), poolTtl);
+            renewHandler.extend(unitState, requestedLease, Stage.ACTIVE, keep.attachment());
         } else if (isOffer) {
-            RequestedLease terms =
+            RequestedLease requestedLease =
                     RequestedLease.ofOffer(keep.ttlSeconds(), unitState.pool().terms());
-            renewHandler.extend(unitState, terms, unitState.row().stage(), keep.attachment());
+            renewHandler.extend(unitState, requestedLease, unitState.row().stage(), keep.attachment());
         }
         if (recorded == null) {
             deduplicator.remember(

@@ -45,9 +45,9 @@ final class RenewHandler {
         if (!unitState.matchesGeneration(command.generation())) {
             return Rejections.generationChanged(pool, command.owner(), command.generation());
         }
-        RequestedLease terms =
+        RequestedLease requestedLease =
                 RequestedLease.ofRenewal(unitState.row(), command.ttlSeconds(), AllocateHandler.poolTtl(pool));
-        return apply(commandId, unitState, terms, command.attachment());
+        return apply(commandId, unitState, requestedLease, command.attachment());
     }
 
     Outcome confirm(long commandId, Confirm command, @Nullable PoolState pool) {
@@ -69,8 +69,8 @@ final class RenewHandler {
         if (invalid != null) {
             return Rejections.invalid("ttl_seconds", invalid);
         }
-        RequestedLease terms = RequestedLease.of(command.type(), command.ttlSeconds(), poolTtl);
-        return apply(commandId, unitState, terms, command.attachment());
+        RequestedLease requestedLease = RequestedLease.of(command.type(), command.ttlSeconds(), poolTtl);
+        return apply(commandId, unitState, requestedLease, command.attachment());
     }
 
     private @Nullable Rejected validate(
@@ -91,9 +91,10 @@ final class RenewHandler {
     /**
      * Records the command id only if the command has an attachment. Most renewals have none and write only their row.
      */
-    private Outcome apply(long commandId, UnitState unitState, RequestedLease terms, Attachment attachment) {
+    private Outcome apply(long commandId, UnitState unitState, RequestedLease requestedLease, Attachment attachment) {
         boolean hasNewAttachment = !attachment.isNone() && deduplicator.find(commandId) == null;
-        boolean changed = extend(unitState, terms, Stage.ACTIVE, hasNewAttachment ? attachment : Attachment.NONE);
+        boolean changed =
+                extend(unitState, requestedLease, Stage.ACTIVE, hasNewAttachment ? attachment : Attachment.NONE);
         if (hasNewAttachment) {
             deduplicator.remember(
                     new RecentRow.Repeated(commandId, unitState.row().commandId()));
@@ -105,8 +106,8 @@ final class RenewHandler {
      * Extends an allocation, and returns false if nothing changes. A lease past its deadline can still be extended,
      * because it lasts until a log entry ends it.
      */
-    boolean extend(UnitState unitState, RequestedLease terms, Stage stage, Attachment attachment) {
-        AllocationRow extended = terms.extend(unitState.row(), stage, attachment, transaction);
+    boolean extend(UnitState unitState, RequestedLease requestedLease, Stage stage, Attachment attachment) {
+        AllocationRow extended = requestedLease.extend(unitState.row(), stage, attachment, transaction);
         if (extended == null) {
             return false;
         }

@@ -198,8 +198,8 @@ final class ReportHandler {
                 && !sessions.has(session -> session.isUser()
                         && !session.hasLapsed(now)
                         && session.bng().hasLabel(attached.gateway()));
-        RequestedLease terms = new RequestedLease(AllocType.SESSION, deadlineMillis - now, false);
-        context.renewHandler.extend(lease, terms, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
+        RequestedLease requestedLease = new RequestedLease(AllocType.SESSION, deadlineMillis - now, false);
+        context.renewHandler.extend(lease, requestedLease, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
         Binding next = isOwnAttachment ? binding.at(lease.row().attachment().gateway()) : binding;
         context.writer.write(lease, sessions.toUsage(next));
     }

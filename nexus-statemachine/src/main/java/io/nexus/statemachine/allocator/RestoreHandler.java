@@ -63,7 +63,7 @@ final class RestoreHandler {
      * @param open opens a pool in this segment
      * @param seal seals a pool instance
      */
-    Outcome decide(RestoreCommand command, Function<PoolEntry, Outcome> open, IntFunction<Outcome> seal) {
+    Outcome apply(RestoreCommand command, Function<PoolEntry, Outcome> open, IntFunction<Outcome> seal) {
         if (command instanceof BeginRestore begin) {
             return begin(begin, open, seal);
         } else if (command instanceof RestoreRows rows) {
@@ -174,9 +174,9 @@ final class RestoreHandler {
         }
         long now = transaction.clockMillis();
         long since = transaction.history().isUnreservedSince(pool, unit, row.sinceMillis()) ? now : row.sinceMillis();
-        Reserve isDuplicate = new Reserve(pool.instance(), pool.plan().prefix(unit), row.claimant());
-        boolean isRefused = !write
-                || reserveHandler.reserveEvenIfWithheld(isDuplicate, pool, Math.min(since, now)) instanceof Rejected;
+        Reserve reserve = new Reserve(pool.instance(), pool.plan().prefix(unit), row.claimant());
+        boolean isRefused =
+                !write || reserveHandler.reserveEvenIfWithheld(reserve, pool, Math.min(since, now)) instanceof Rejected;
         return isRefused ? new Conflict(Why.RESERVED, existing == null ? "" : existing.toString()) : null;
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoreProgress {
     private final Map<Integer, Restoration> pools = new TreeMap<>(); // by instance
-    private final Set<Integer> filling = new HashSet<>(); // never iterated
+    private final Set<Integer> restoringPools = new HashSet<>(); // never iterated
     private final Map<Integer, Change> changes = new TreeMap<>(); // of this batch
 
     @SuppressWarnings("ArrayRecordComponent")
@@ -31,7 +31,7 @@ final class RestoreProgress {
 
     void clear() {
         pools.clear();
-        filling.clear();
+        restoringPools.clear();
         changes.clear();
     }
 
@@ -72,29 +72,30 @@ final class RestoreProgress {
 
     private void track(PoolState pool, Restoration restoration) {
         pools.put(pool.instance(), restoration);
-        boolean isFilling = restoration.stage() == Stage.FILLING;
-        pool.setRestoring(isFilling);
-        if (isFilling) {
-            filling.add(pool.instance());
+        boolean isRestoring = restoration.stage() == Stage.FILLING;
+        pool.setRestoring(isRestoring);
+        if (isRestoring) {
+            restoringPools.add(pool.instance());
         } else {
-            filling.remove(pool.instance());
+            restoringPools.remove(pool.instance());
         }
     }
 
     /** Returns the rejection for a command that must wait until the allocations are restored, or null. */
     @Nullable
     Rejected rejection(Command command, BatchTransaction transaction, Map<Integer, PoolState> states) {
-        if (filling.isEmpty()) {
+        if (restoringPools.isEmpty()) {
             return null;
         }
-        boolean isAffected = command instanceof Command.ReleaseGateway release && filling.contains(release.instance());
+        boolean isAffected =
+                command instanceof Command.ReleaseGateway release && restoringPools.contains(release.instance());
         for (CommandScope scope : CommandScope.allOf(command)) {
             PoolState pool = states.get(scope.instance());
             if (pool != null && scope.holder() != null && transaction.find(pool, scope.holder()) != null) {
                 return null;
             }
             boolean namesHolderOrAddress = scope.holder() != null || scope.prefix() != null;
-            isAffected |= namesHolderOrAddress && filling.contains(scope.instance());
+            isAffected |= namesHolderOrAddress && restoringPools.contains(scope.instance());
         }
         return isAffected ? restoring() : null;
     }
@@ -102,7 +103,7 @@ final class RestoreProgress {
     /** Null unless the pool's leases are still being restored. */
     @Nullable
     Rejected rejectionForPool(int instance) {
-        return filling.contains(instance) ? restoring() : null;
+        return restoringPools.contains(instance) ? restoring() : null;
     }
 
     private static Rejected restoring() {

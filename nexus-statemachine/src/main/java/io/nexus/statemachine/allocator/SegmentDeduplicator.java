@@ -48,11 +48,11 @@ final class SegmentDeduplicator {
      *
      * @param engine applies a command that is not a wrapper
      */
-    Outcome decide(long commandId, Command command, Function<Command, Outcome> engine) {
+    Outcome apply(long commandId, Command command, Function<Command, Outcome> engine) {
         if (command instanceof Retry retry) {
             return retry.ageMillis() < windowMillis
                             || isKnown(commandId, SessionCommand.Login.unwrap(DedupCommand.unwrap(retry)))
-                    ? decide(commandId, retry.command(), engine)
+                    ? apply(commandId, retry.command(), engine)
                     : Receipt.expired(retry.ageMillis(), windowMillis);
         }
         return command instanceof Once once ? once(commandId, once, engine) : engine.apply(command);
@@ -62,11 +62,11 @@ final class SegmentDeduplicator {
         if (recentCommands.find(commandId) != null) {
             return true;
         } else if (command instanceof Command.Allocate allocate) {
-            return madeBy(commandId, allocate.owner(), allocate.instance()) != null;
+            return createdBy(commandId, allocate.owner(), allocate.instance()) != null;
         } else if (command instanceof Command.Offer offer) {
-            return madeBy(commandId, offer.owner(), offer.instance()) != null;
+            return createdBy(commandId, offer.owner(), offer.instance()) != null;
         }
-        return command instanceof TakeSeat take && madeBy(commandId, take.owner()) != null;
+        return command instanceof TakeSeat take && createdBy(commandId, take.owner()) != null;
     }
 
     private Outcome once(long commandId, Once once, Function<Command, Outcome> engine) {
@@ -124,7 +124,7 @@ final class SegmentDeduplicator {
 
     /** Answers the allocation as it is now. {@link KeepSeat} completes an allocate, which gets its address even if that has ended. */
     private Outcome replayRenewal(RecentRow.Repeated renewal, Identity holder, boolean isKeep) {
-        Allocation allocation = madeBy(renewal.firstCommandId(), holder);
+        Allocation allocation = createdBy(renewal.firstCommandId(), holder);
         if (allocation == null && isKeep) {
             allocation = ended(renewal.firstCommandId());
         }
@@ -166,9 +166,9 @@ final class SegmentDeduplicator {
 
     /** The allocation that the command was answered with, whether or not it has ended; null if none is known. */
     private @Nullable Allocation firstAllocation(long commandId, RecentRow.@Nullable Entry recorded, Identity holder) {
-        long maker = recorded instanceof RecentRow.Repeated repeated ? repeated.firstCommandId() : commandId;
-        Allocation live = madeBy(maker, holder);
-        return live != null || recorded == null ? live : ended(maker);
+        long creatorId = recorded instanceof RecentRow.Repeated repeated ? repeated.firstCommandId() : commandId;
+        Allocation live = createdBy(creatorId, holder);
+        return live != null || recorded == null ? live : ended(creatorId);
     }
 
     private static Rejected endedSince() {
@@ -176,9 +176,9 @@ final class SegmentDeduplicator {
     }
 
     /** The live allocation that the command made for the holder in any pool of the segment. */
-    private @Nullable Allocation madeBy(long commandId, Identity holder) {
+    private @Nullable Allocation createdBy(long commandId, Identity holder) {
         for (int instance : transaction.instancesOf(holder.subscriber())) {
-            Allocation allocation = madeBy(commandId, holder, instance);
+            Allocation allocation = createdBy(commandId, holder, instance);
             if (allocation != null) {
                 return allocation;
             }
@@ -186,7 +186,7 @@ final class SegmentDeduplicator {
         return null;
     }
 
-    private @Nullable Allocation madeBy(long commandId, Identity holder, int instance) {
+    private @Nullable Allocation createdBy(long commandId, Identity holder, int instance) {
         PoolState pool = pools.get(instance);
         UnitState unitState = pool == null ? null : transaction.find(pool, holder);
         return unitState != null && unitState.row().commandId() == commandId ? unitState.allocation() : null;

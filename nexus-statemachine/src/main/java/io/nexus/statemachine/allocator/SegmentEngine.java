@@ -276,7 +276,7 @@ public final class SegmentEngine implements Engine {
                 return recovering;
             }
             return proposed instanceof DedupCommand
-                    ? retryHandler.decide(commandId, proposed, inner -> dispatch(commandId, inner))
+                    ? retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, inner))
                     : dispatch(commandId, command);
         }
 
@@ -309,7 +309,7 @@ public final class SegmentEngine implements Engine {
             } else if (command instanceof Command.FinishRelease finish) {
                 return bngReleases.finish(finish, pools.get(finish.instance()));
             } else if (command instanceof SeatCommand seat) {
-                return bindingHandler.decide(commandId, seat);
+                return bindingHandler.apply(commandId, seat);
             } else if (command instanceof SessionCommand session) {
                 return dispatchSession(commandId, session);
             } else if (command instanceof DedupCommand.Pin pin) {
@@ -322,11 +322,11 @@ public final class SegmentEngine implements Engine {
                 return recovery.adopt(adopt, transaction, pools);
             } else if (command instanceof RestoreCommand restore) {
                 return new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)
-                        .decide(restore, this::openPool, old -> sealHandler.seal(commandId, old, pools.get(old)));
+                        .apply(restore, this::openPool, old -> sealHandler.seal(commandId, old, pools.get(old)));
             } else if (command instanceof Command.OpenPool open) {
                 return openPool(open.pool());
             } else if (command instanceof ShrinkPool shrink) {
-                return shrinkHandler.decide(shrink, pools.get(shrink.instance()));
+                return shrinkHandler.apply(shrink, pools.get(shrink.instance()));
             } else if (command instanceof Command.SealPool seal) {
                 return sealHandler.seal(commandId, seal.instance(), pools.get(seal.instance()));
             } else if (command instanceof Command.EndPool end) {

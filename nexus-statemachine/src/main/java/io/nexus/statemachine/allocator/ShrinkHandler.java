@@ -43,11 +43,11 @@ final class ShrinkHandler {
         if (staying.get(0).count() == pool.plan().unitCount()) {
             return 0;
         }
-        long leaving = pool.allocated();
+        long outside = pool.allocated();
         for (UnitRange range : staying) {
-            leaving -= pool.allocatedUnits().rangeCardinality(range.first(), range.last() + 1);
+            outside -= pool.allocatedUnits().rangeCardinality(range.first(), range.last() + 1);
         }
-        return leaving;
+        return outside;
     }
 
     /** Counts the allocations inside the remaining range, which determine the pool's utilization. */
@@ -59,7 +59,7 @@ final class ShrinkHandler {
      * Completes a shrink if the removed range is empty, so that another pool can use it. From then on the segment is
      * not authoritative for that range and does not report its addresses as free.
      */
-    Outcome decide(ShrinkPool command, @Nullable PoolState pool) {
+    Outcome apply(ShrinkPool command, @Nullable PoolState pool) {
         if (pool == null) {
             return Rejections.unknownPool(command.instance());
         }
@@ -75,12 +75,12 @@ final class ShrinkHandler {
             return Rejected.because(
                     Reason.SEGMENT_RECOVERING, "Pool %s is being restored from a backup. Try again shortly.", id);
         }
-        long leaving = countOutside(pool);
-        if (leaving > 0) {
+        long outside = countOutside(pool);
+        if (outside > 0) {
             return Rejected.because(
                     Reason.POOL_IN_USE,
                     "%d allocations of pool %s are still in the range that the shrink removes.",
-                    leaving,
+                    outside,
                     id);
         }
         PoolEntry shrunk = pool.entry().shrunk();
