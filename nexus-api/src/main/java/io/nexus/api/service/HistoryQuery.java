@@ -3,9 +3,10 @@ package io.nexus.api.service;
 import io.nexus.statemachine.model.Prefix;
 
 /**
- * Who had an address at some moment of a time span.
+ * Asks for the holders of an address during a time range.
  *
- * @param address full-length address, or a prefix inside of what was handed out
- * @param toMillis after fromMillis; a moment of the span is before it
+ * @param address a full-length address, or a prefix inside an allocated prefix
+ * @param fromMillis the start of the range, inclusive
+ * @param toMillis the end of the range, exclusive
  */
 public record HistoryQuery(String space, Prefix address, long fromMillis, long toMillis) {}

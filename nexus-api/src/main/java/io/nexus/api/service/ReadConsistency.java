@@ -4,20 +4,22 @@ import io.nexus.crdt.Token;
 import org.jspecify.annotations.Nullable;
 
 /**
- * @param token at least this write; null: none
- * @param maxStalenessMillis at most this old, in every segment concerned; 0: no bound. What an owner says satisfies
- *     any bound: it was true after the owner was asked
- * @param owner the owner's answer
+ * The freshness that a caller requires of a read. All given requirements apply together.
+ *
+ * @param token the result must include this write; null for no such requirement
+ * @param maxStalenessMillis the staleness bound for every segment that is read; 0 for none. A leader's result meets any
+ *     bound, because it was current after the request was sent.
+ * @param owner whether the result must include every write that the leaders had acknowledged when the read began
  */
 public record ReadConsistency(@Nullable Token token, long maxStalenessMillis, boolean owner) {
     public static final ReadConsistency LOCAL = new ReadConsistency(null, 0, false);
 
-    /** Not just anything that is found will do. */
+    /** Returns whether there is any requirement. Without one, a result from a lagging replica is acceptable. */
     public boolean strict() {
         return token != null || maxStalenessMillis > 0 || owner;
     }
 
-    /** Of an answer that is read there alone: without a write that is elsewhere. */
+    /** Returns the requirement for a read of one segment, dropping a token that belongs to another segment. */
     public ReadConsistency in(int segment) {
         return token == null || token.stream() == segment ? this : new ReadConsistency(null, maxStalenessMillis, owner);
     }

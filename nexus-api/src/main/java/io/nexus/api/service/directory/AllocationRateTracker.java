@@ -14,28 +14,34 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * How many allocations begin in the whole cluster, as this node hears of it from the streams: what the pools have more
- * than before, and as many as ended. A pool without history does not tell its ends, so there it is the net number.
- * Thread-safe; 48 bytes a pool.
+ * Measures the rate of new allocations in the whole cluster from the change sets that this node applies.
+ *
+ * <p>The number of new allocations is the growth of a pool's allocated count plus the number of allocations that ended.
+ * Ends are counted from history rows, so a pool without history yields only its net growth. Thread-safe; uses 48 bytes
+ * per pool.
  */
 public final class AllocationRateTracker {
     private static final double NANOS = 1e9;
-    /** Seconds by which what was is weighted: a rate of about the last minute. */
+    /** The time constant of the exponential decay, so that a rate covers about the last minute. */
     private static final double MEMORY = 60;
-    /** Less than one in five minutes is not told. */
+    /** Pools with less than one allocation in five minutes are not reported. */
     private static final double PER_SECOND_MIN = 1 / 300.0;
 
     private final LongSupplier nanoClock;
     private final Map<Integer, Pace> paces = new ConcurrentHashMap<>();
     private final Timeline all;
 
-    /** @param nanoClock {@link System#nanoTime} */
+    /**
+     * Creates a tracker.
+     *
+     * @param nanoClock normally {@link System#nanoTime}
+     */
     public AllocationRateTracker(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         this.all = new Timeline(nanoClock);
     }
 
-    /** A pool instance in which allocations begin. */
+    /** The allocation rate of one pool instance. */
     public record Busy(int instance, double perSecond) {}
 
     private static final class Pace {
@@ -53,7 +59,7 @@ public final class AllocationRateTracker {
             lastNanos = nowNanos;
         }
 
-        /** Returns how many more there are than before. */
+        /** Records the pool's allocated count and returns its growth. */
         synchronized long have(long nowNanos, long now) {
             long more = now - allocated;
             allocated = now;
@@ -74,12 +80,12 @@ public final class AllocationRateTracker {
         }
     }
 
-    /** The pool is new: whatever it has from now on begins. Nothing happens if it is known. */
+    /** Starts to track a new pool from a count of zero. Does nothing if the pool is already tracked. */
     void opened(int instance) {
         paces.computeIfAbsent(instance, i -> new Pace(nanoClock.getAsLong(), 0));
     }
 
-    /** So many are allocated in the pool now; the first time it is only what to count from. */
+    /** Records the pool's allocated count. The first count of an untracked pool only sets the baseline. */
     void allocated(int instance, long now) {
         long nanos = nanoClock.getAsLong();
         Pace pace = paces.computeIfAbsent(instance, i -> new Pace(nanos, now));
@@ -89,13 +95,13 @@ public final class AllocationRateTracker {
         }
     }
 
-    /** So many are allocated by now, and none of them has begun since: it is what to count from. */
+    /** Sets the baseline without counting the change as new allocations. */
     void level(int instance, long now) {
         long nanos = nanoClock.getAsLong();
         paces.computeIfAbsent(instance, i -> new Pace(nanos, now)).level(now);
     }
 
-    /** Counts the allocations that ended by a step: not moves, and not what came with it out of a backup. */
+    /** Counts the allocations that the change set ends. Moves and restored history rows do not count. */
     void countEnds(Step step) {
         Set<Integer> restored = restored(step);
         for (RowChange change : step.changes()) {
@@ -106,7 +112,10 @@ public final class AllocationRateTracker {
         }
     }
 
-    /** Pools that get rows of a backup by this step, which says how far they have come. They may be in use by then. */
+    /**
+     * Returns the pools that receive backup rows in this change set, which also updates their restore progress. Such a
+     * pool may already be in use.
+     */
     private static Set<Integer> restored(Step step) {
         return step.changes().stream()
                 .filter(change -> RowKeys.kind(change.key()) == RowKeys.RESTORATION)
@@ -114,13 +123,15 @@ public final class AllocationRateTracker {
                 .collect(Collectors.toSet());
     }
 
-    /** It may have been decided long before, with many others of its gateway. */
+    /**
+     * Returns whether a history row records an end. After a bulk release of a BNG, the row can be written much later.
+     */
     private static boolean isEnd(RowChange change) {
         byte[] value = change.value();
         return value != null && !HistoryRow.isOfMove(value);
     }
 
-    /** One allocation ended; of a pool that is not known yet nothing is counted. */
+    /** Counts one ended allocation, unless the pool is not tracked yet. */
     void ended(int instance) {
         Pace pace = paces.get(instance);
         if (pace != null) {
@@ -133,12 +144,12 @@ public final class AllocationRateTracker {
         paces.remove(instance);
     }
 
-    /** A second, of all pools together, in each slot of the {@link Timeline}. */
+    /** Returns the allocations per second of all pools together, for each slot of the {@link Timeline}. */
     public double[] perSecond() {
         return all.perSecond();
     }
 
-    /** The busiest first. */
+    /** Returns the pools with the highest rates, in descending order. */
     public List<Busy> busiest(int max) {
         long now = nanoClock.getAsLong();
         return paces.entrySet().stream()

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pool groups and ISP configurations as this node knows them, in memory, out of stream 0. Written by that stream's
- * writer, read by anyone; may lag the catalogue's owner like any copy.
+ * An in-memory index of the pool groups and ISP configurations in the local replica of the catalogue, which may lag.
+ * Only the meta segment's writer thread updates it; any thread may read it.
  */
 public final class CatalogueDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(CatalogueDirectory.class);
@@ -35,12 +35,14 @@ public final class CatalogueDirectory {
         return groupById.get(id);
     }
 
-    /** All, by id. */
+    /** Returns all pool groups, ordered by id. */
     public List<GroupEntry> groups() {
         return List.copyOf(groupById.values());
     }
 
-    /** True if the group was there and is not any more. */
+    /**
+     * Returns whether the pool group instance has been deleted. An instance above the highest one seen may just be new.
+     */
     public boolean isGone(int group) {
         return group <= groupsSeen && !groups.containsKey(group);
     }
@@ -49,7 +51,7 @@ public final class CatalogueDirectory {
         return isps.get(id);
     }
 
-    /** All, by id. */
+    /** Returns all ISP configurations, ordered by id. */
     public List<IspEntry> isps() {
         return List.copyOf(isps.values());
     }
@@ -60,7 +62,10 @@ public final class CatalogueDirectory {
         }
     }
 
-    /** Whoever reads meanwhile misses nothing that there was before and is now. Blocks on disk. */
+    /**
+     * Reloads the index from the store. A concurrent reader sees every entry that exists both before and after. Blocks
+     * on disk.
+     */
     void readAnew(SegmentStore meta) {
         Set<ByteBuffer> gone = new HashSet<>();
         groups.keySet().forEach(instance -> gone.add(ByteBuffer.wrap(CatalogueKeys.group(instance))));
@@ -74,7 +79,10 @@ public final class CatalogueDirectory {
         gone.forEach(key -> learn(key.array(), null));
     }
 
-    /** A row that cannot be read is of a newer version, or broken: the rest of the node need not stop for that. */
+    /**
+     * Applies one row; a null value deletes it. An unreadable row is corrupt or comes from a newer version. It is
+     * logged and skipped, because it need not stop the node.
+     */
     private void learn(byte[] key, byte @Nullable [] value) {
         try {
             if (CatalogueKeys.kind(key) == CatalogueKeys.GROUP) {
@@ -83,7 +91,7 @@ public final class CatalogueDirectory {
                 learnIsp(new String(key, 1, key.length - 1, StandardCharsets.UTF_8), value);
             }
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("row of a group or an ISP is not readable");
+            LOG.atError().setCause(e).log("Cannot decode a pool group or ISP row");
         }
     }
 

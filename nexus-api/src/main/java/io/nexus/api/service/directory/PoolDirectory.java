@@ -6,80 +6,88 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pools as this node knows them, in memory, fed by the steps of every stream. Thread-safe, never blocks; may lag the
- * owner like any copy.
+ * An in-memory index of the pools, maintained from the change sets of all segments. Like the local replicas, it may lag
+ * the leaders. Thread-safe; never blocks.
  */
 public interface PoolDirectory {
-    /** From the catalogue (stream 0). */
+    /** Returns the catalogue's entry for the pool id. */
     @Nullable
     PoolEntry byId(String poolId);
 
-    /** From the segment's own stream, so it is there whenever an allocation of the instance is. */
+    /** Prefers the entry in the pool's own segment, so the pool is known whenever one of its allocations is. */
     @Nullable
     PoolEntry byInstance(int instance);
 
-    /** The pool of the space whose CIDR contains the prefix. */
+    /** Returns the pool of the address space that contains the prefix. */
     @Nullable
     PoolEntry containing(String space, Prefix prefix);
 
     /**
-     * The pool of the space and segment whose CIDR contains the prefix and that has not ended there. {@link #containing}
-     * may be a later one of another segment, or one that has ended, while this node's catalogue is behind.
+     * Returns the unsealed pool of this segment and address space that contains the prefix. While the local catalogue
+     * lags, {@link #containing} may instead return a newer pool of another segment, or a deleted one.
      */
     @Nullable
     PoolEntry openIn(int segment, String space, Prefix prefix);
 
-    /** Pools of the space that have or had the prefix or a part of it, also those that have ended, as far as their rows are here. */
+    /**
+     * Returns the locally stored pools of the address space that ever overlapped the prefix, including deleted ones.
+     */
     List<PoolEntry> everOverlapping(String space, Prefix prefix);
 
-    /** All of the catalogue, by id. */
+    /** Returns all pools of the catalogue, ordered by id. */
     List<PoolEntry> all();
 
-    /** Null while the segment has not opened the pool. */
+    /** Returns the pool's usage, or null if its segment has not opened it yet. */
     @Nullable
     PoolUse use(int instance);
 
     /**
-     * True while the pool comes back from a backup and it is not known yet who has what there.
+     * Returns whether the pool is being restored from a backup, so that its allocations are incomplete.
      *
-     * @param pool null: any
+     * @param pool null to check all pools
      */
     default boolean isFilling(@Nullable PoolEntry pool) {
         return false;
     }
 
-    /** How fast the pool fills, as far as this node has watched it. */
+    /** Returns how fast the pool fills, based on this node's observations. */
     default PoolForecast forecast(int instance) {
         return PoolForecast.UNKNOWN;
     }
 
-    /** How many allocations begin. */
+    /** Returns the tracker of allocation rates. */
     AllocationRateTracker pace();
 
     /**
-     * @param size units that can be handed out: all less network, broadcast, gateway and exclusions
-     * @param sealed no more allocations
-     * @param resting units that nobody has and that are not free for everybody: held, in quarantine, declined
-     * @param crossed the highest threshold, in percent, that counts as crossed; 0: none
-     * @param leaving allocations outside of what the pool shrinks to
+     * The usage counters of a pool.
+     *
+     * @param size the number of allocatable units, which excludes the network, broadcast, default gateway and excluded
+     *     addresses
+     * @param sealed whether the pool accepts no more allocations
+     * @param resting the number of unallocated units that are on hold, quarantined or declined
+     * @param crossed the highest utilization threshold that counts as crossed, in percent; 0 for none
+     * @param leaving the number of allocations outside the range to which the pool is shrinking
      */
     record PoolUse(long allocated, long size, boolean sealed, long resting, int crossed, long leaving) {
-        /** Of a pool that does not shrink. */
+        /** Creates the usage of a pool that is not shrinking. */
         public PoolUse(long allocated, long size, boolean sealed, long resting, int crossed) {
             this(allocated, size, sealed, resting, crossed, 0);
         }
 
-        /** With nothing at rest. */
+        /** Creates a usage with no units on hold. */
         public PoolUse(long allocated, long size, boolean sealed) {
             this(allocated, size, sealed, 0);
         }
 
-        /** With no threshold crossed. */
+        /** Creates a usage with no threshold crossed. */
         public PoolUse(long allocated, long size, boolean sealed, long resting) {
             this(allocated, size, sealed, resting, 0);
         }
 
-        /** 0 to 1 of what the pool keeps, more where what is in use was excluded since. */
+        /**
+         * Returns the allocated fraction of the range that the pool keeps. It exceeds 1 if allocated addresses were
+         * excluded later.
+         */
         public double utilization() {
             return size == 0 ? 0 : (double) Math.max(0, allocated - leaving) / size;
         }

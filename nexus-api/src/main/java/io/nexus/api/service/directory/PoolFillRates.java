@@ -4,13 +4,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How fast the pools fill, as this node sees it: for each pool a net rate over the last hour and one over the last day.
- * Each is the sum of all changes weighted by {@code exp(-age/T)}, divided by the weight of the time that was observed,
- * {@code T(1-exp(-observed/T))}, so that a steady rate is told as it is from the first change on. (The exponential moving
- * average of an unevenly spaced series: A. Eckner, Algorithms for Unevenly Spaced Time Series, 2012; with the correction
- * of its start that is usual since D. Kingma and J. Ba, Adam, 2015.) 56 bytes a pool. Any thread may observe and ask.
+ * Estimates the net rate at which each pool fills, over the last hour and over the last day.
  *
- * <p>What this node hears late, after it was away, counts as if it had just happened. It forgets all with its process.
+ * <p>Each rate is the sum of all changes weighted by {@code exp(-age/T)}, divided by the weight of the observed time,
+ * {@code T(1-exp(-observed/T))}. The divisor makes a steady rate accurate from the first change on. This is the
+ * exponential moving average of an unevenly spaced series (A. Eckner, Algorithms for Unevenly Spaced Time Series,
+ * 2012), with the bias correction of D. Kingma and J. Ba, Adam, 2015.
+ *
+ * <p>Changes that arrive late, for example after an outage, count as current. The state is lost on restart.
+ * Thread-safe; uses 56 bytes per pool.
  */
 final class PoolFillRates {
     private static final double NANOS = 1e9;
@@ -61,7 +63,7 @@ final class PoolFillRates {
         }
     }
 
-    /** So many are allocated in the pool now. */
+    /** Records the pool's current allocated count. */
     void observe(int instance, long allocated, long nowNanos) {
         Rate rate = rates.computeIfAbsent(instance, i -> new Rate(nowNanos, allocated));
         rate.observe(nowNanos, allocated);

@@ -1,12 +1,13 @@
 package io.nexus.api.service.directory;
 
 /**
- * How fast a pool fills, and when it is full if that goes on.
+ * The rate at which a pool fills, and the time until it is full at that rate.
  *
- * @param perHourNow allocations less endings per hour, weighted towards the last hour; negative where it empties
- * @param perHourDay the same, weighted towards the last day
- * @param observedSeconds for how long this node has watched the pool; 0: not at all
- * @param secondsToFull by the faster of the two rates; -1: it does not fill, or it was not watched for long enough
+ * @param perHourNow the net allocations per hour, weighted towards the last hour; negative if the pool is emptying
+ * @param perHourDay the same rate, weighted towards the last day
+ * @param observedSeconds how long this node has observed the pool
+ * @param secondsToFull based on the higher of the two rates; -1 if the pool is not filling or the observation is too
+ *     short
  */
 public record PoolForecast(double perHourNow, double perHourDay, long observedSeconds, long secondsToFull) {
     public static final PoolForecast UNKNOWN = new PoolForecast(0, 0, 0, -1);
@@ -14,10 +15,10 @@ public record PoolForecast(double perHourNow, double perHourDay, long observedSe
     private static final long OBSERVED_SECONDS_MIN = 300;
 
     private static final double SECONDS_PER_HOUR = 3_600;
-    /** What is further away is no forecast. */
+    /** A pool that would take more than ten years to fill counts as not filling. */
     private static final double SECONDS_MAX = 10 * 365.25 * 86_400;
 
-    /** False while the pool was watched for so short a time that the rates say nothing: nobody is told them then. */
+    /** Returns whether the pool has been observed long enough. Responses omit the rates until then. */
     public boolean isKnown() {
         return isKnown(observedSeconds);
     }
@@ -27,9 +28,9 @@ public record PoolForecast(double perHourNow, double perHourDay, long observedSe
     }
 
     /**
-     * @param left units that nobody has
-     * @param perSecondNow net rate of the last hour
-     * @param perSecondDay net rate of the last day
+     * @param left the number of unallocated units
+     * @param perSecondNow the net rate over the last hour
+     * @param perSecondDay the net rate over the last day
      */
     static PoolForecast of(long left, double perSecondNow, double perSecondDay, long observedSeconds) {
         double fastest = Math.max(perSecondNow, perSecondDay);

@@ -9,9 +9,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Pools by their place in an address space. One writer at a time, any readers. */
+/** Indexes pools by address space and first address. Allows one writer at a time and any number of readers. */
 final class PoolMap {
-    /** Pools of a space do not overlap, but while this node knows a new one and not yet the end of old ones. */
+    /**
+     * The number of preceding pools that a search examines. Pools of one address space overlap only while this node
+     * knows a new pool but not yet the deletion of its predecessors.
+     */
     private static final int NEIGHBOURS_MAX = 16;
 
     private static final Comparator<Place> ORDER =
@@ -33,7 +36,7 @@ final class PoolMap {
         }
     }
 
-    /** The newest of those pools of the space that contain the prefix. */
+    /** Returns the newest pool of the address space that contains the prefix and matches the predicate. */
     @Nullable
     PoolEntry newest(String space, Prefix prefix, Predicate<PoolEntry> which) {
         ConcurrentSkipListMap<Place, PoolEntry> pools = spaces.get(space);

@@ -124,7 +124,7 @@ public final class PoolResolver {
     }
 
     public static RuntimeException noSuchPool(String field, String poolId) {
-        return new Problem(Reason.NO_SUCH_POOL, "there is no pool " + poolId, field, null).exception();
+        return new Problem(Reason.NO_SUCH_POOL, "Pool " + poolId + " does not exist.", field, null).exception();
     }
 
     // Pool groups

@@ -30,8 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pools of the catalogue (stream 0) and those that their segments have opened, kept in memory: read from the store
- * at the start and after an install, then by the steps of every stream. Written by the streams' writers, read by anyone.
+ * The {@link PoolDirectory} of a running node. It indexes both the catalogue's pools and the pools that each segment
+ * has opened, because the two can reach this node in either order.
+ *
+ * <p>It loads a segment from the store at startup and after a snapshot install, and then applies the segment's change
+ * sets. The segments' writer threads update it; any thread may read it.
  */
 public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorePoolDirectory.class);
@@ -46,10 +49,10 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Map<Integer, Opened> opened = new ConcurrentHashMap<>();
     private final Map<Integer, CountersRow> counters = new ConcurrentHashMap<>();
     private final Map<Integer, Long> released =
-            new ConcurrentHashMap<>(); // with their gateways, but not in the counters yet
-    private final Set<Integer> filling = ConcurrentHashMap.newKeySet(); // come back from a backup
+            new ConcurrentHashMap<>(); // ended by a bulk release of a BNG, but still in the counters
+    private final Set<Integer> filling = ConcurrentHashMap.newKeySet(); // pools that are being restored from a backup
     private final Set<Integer> awaited =
-            ConcurrentHashMap.newKeySet(); // the same, and their segments do not know them yet
+            ConcurrentHashMap.newKeySet(); // restored pools that their segments have not opened yet
     private final Map<Integer, PoolEntry> placed = new ConcurrentHashMap<>();
     private final PoolMap map = new PoolMap();
     private final CatalogueDirectory further = new CatalogueDirectory();
@@ -57,36 +60,42 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final AllocationRateTracker pace = new AllocationRateTracker(System::nanoTime);
     private volatile CrossingListener crossings = (pool, from, to, use) -> {};
 
-    /** @param segments number of segments, without the meta group */
+    /**
+     * Creates an empty directory; {@link #start} loads it.
+     *
+     * @param segments the number of segments, without the meta group
+     */
     public StorePoolDirectory(NodeStore store, int segments) {
         this.store = store;
         this.segments = segments;
     }
 
-    /** Hears of thresholds that were crossed, on the writer's thread: it does not block. */
+    /** Receives utilization threshold crossings on the segment's writer thread, so it must not block. */
     public interface CrossingListener {
         /**
-         * @param from the highest threshold that counted as crossed before, in percent; 0: none
-         * @param to the same from now on
+         * Reports that a pool's utilization has crossed a threshold, in either direction.
+         *
+         * @param from the highest crossed threshold before the change, in percent; 0 for none
+         * @param to the highest crossed threshold after the change
          */
         void crossed(PoolEntry pool, int from, int to, PoolUse use);
     }
 
-    /** There is one; what was crossed before it came it does not hear of. */
+    /** Sets the only listener. It does not receive earlier crossings. */
     public void onCrossing(CrossingListener listener) {
         crossings = listener;
     }
 
     private record Opened(PoolEntry pool, boolean sealed, long size) {}
 
-    /** Reads what the store has; before the first step. Blocks on disk. */
+    /** Loads all segments from the store. Call it before the first change set. Blocks on disk. */
     public void start() {
         for (int segment = META_SEGMENT; segment <= segments; segment++) {
             onInstalled(segment);
         }
     }
 
-    /** What else is in the catalogue. */
+    /** Returns the index of the catalogue's pool groups and ISPs. */
     public CatalogueDirectory further() {
         return further;
     }
@@ -177,7 +186,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         for (RowChange change : step.changes()) {
             byte kind = RowKeys.kind(change.key());
             if (kind == RowKeys.COUNTERS || kind == RowKeys.CUTOFFS || kind == RowKeys.RESTORATION) {
-                learn(step.stream(), change.key(), change.value()); // most steps have these only
+                learn(step.stream(), change.key(), change.value()); // the common case, which needs no lock
             } else if (kind == RowKeys.POOL || kind == RowKeys.ENTRY) {
                 synchronized (writing) {
                     learn(step.stream(), change.key(), change.value());
@@ -190,7 +199,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         pace.countEnds(step);
     }
 
-    /** Reads the segment's rows anew, and forgets what came from it before. Blocks on disk, for its pools' rows only. */
+    /** Replaces the segment's entries with those in the store. Blocks on disk, but reads only pool-level rows. */
     @Override
     public void onInstalled(int segment) {
         SegmentStore rows = store.segment(segment);
@@ -207,7 +216,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         }
     }
 
-    /** Whoever lists pools meanwhile misses none that there was before and is now. */
+    /** Reloads the catalogue. A concurrent reader sees every pool that exists both before and after. */
     private void readCatalogue(SegmentStore rows) {
         Set<Integer> gone = new HashSet<>(catalogue.keySet());
         rows.scan(RowKeys.allOf(RowKeys.ENTRY), (key, value) -> {
@@ -232,7 +241,10 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         known.forEach(pool -> place(pool.instance()));
     }
 
-    /** A row that cannot be read is of a newer version, or broken: the rest of the node need not stop for that. */
+    /**
+     * Applies one row; a null value deletes it. An unreadable row is corrupt or comes from a newer version. It is
+     * logged and skipped, because it need not stop the node.
+     */
     private void learn(int stream, byte[] key, byte @Nullable [] value) {
         try {
             int instance = RowKeys.instance(key);
@@ -242,10 +254,10 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.COUNTERS -> learnCounters(instance, value);
                 case RowKeys.CUTOFFS -> learnCutoffs(instance, value);
                 case RowKeys.RESTORATION -> learnRestoration(instance, value);
-                default -> throw new IllegalArgumentException("no row of a pool");
+                default -> throw new IllegalArgumentException("The key does not belong to a pool row.");
             }
         } catch (RuntimeException e) {
-            LOG.atError().addKeyValue("stream", stream).setCause(e).log("row of a pool is not readable");
+            LOG.atError().addKeyValue("stream", stream).setCause(e).log("Cannot decode a pool row");
         }
     }
 
@@ -273,7 +285,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                     ? before.size
                     : AddressPlan.of(row.entry().spec()).allocatable();
             if (before == null && row.entry().returning() && !row.sealed()) {
-                filling.add(instance); // until the row that follows says how far it is
+                filling.add(instance); // until the restoration row that follows reports the stage
             }
             opened.put(instance, new Opened(row.entry(), row.sealed(), size));
             boolean isOtherPart = before != null
@@ -297,7 +309,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         }
         CountersRow row = CountersRow.decode(value);
         CountersRow before = counters.put(instance, row);
-        if (filling.contains(instance)) { // what comes back from a backup does not begin now
+        if (filling.contains(instance)) { // restored allocations are not new ones
             rates.forget(instance);
             pace.level(instance, row.allocated());
         } else {
@@ -329,7 +341,10 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         }
     }
 
-    /** On the map are the pools that are open in their segment, and those of the catalogue that may be at any moment. */
+    /**
+     * Updates the address index for one pool. The index holds the pools that are open in their segments, and the
+     * catalogue's pools, which a segment may open at any moment.
+     */
     private void place(int instance) {
         Opened known = opened.get(instance);
         PoolEntry entry = catalogue.get(instance);

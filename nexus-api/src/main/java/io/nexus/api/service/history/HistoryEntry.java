@@ -8,14 +8,14 @@ import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
 /**
- * That somebody had an address or prefix for some time.
+ * A period during which one holder had an address or prefix.
  *
  * @param mac six octets, or empty
- * @param fromMillis when it was allocated
- * @param toMillis when it ended; 0: it has not
- * @param reason why it ended; null: it has not
+ * @param fromMillis the start of the period
+ * @param toMillis the end of the period; 0 if it has not ended
+ * @param reason the cause of the end; null if the period has not ended
  */
-@SuppressWarnings("ArrayRecordComponent") // mac: compared by content only in tests
+@SuppressWarnings("ArrayRecordComponent") // only tests compare entries, and they compare mac by content
 public record HistoryEntry(
         String poolId,
         String space,

@@ -26,8 +26,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who had an address. This node's copies answer alone where they name somebody and nothing of that time can be missing in
- * them; else they are read when they are level with their owners. Thread-safe, never blocks.
+ * Finds the past holders of an address. The local replicas answer alone if they have a holder and cannot lack an entry
+ * of the time range. Otherwise the lookup waits for a read barrier first. Thread-safe; never blocks.
  */
 public final class HistoryLookup {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -37,7 +37,11 @@ public final class HistoryLookup {
     private final Executor executor;
     private final HistoryReader reader;
 
-    /** @param executor reads the store and may block */
+    /**
+     * Creates the lookup.
+     *
+     * @param executor reads the store and may block
+     */
     public HistoryLookup(ReadSources sources, ReadCoordinator coordinator, Executor executor) {
         this.sources = sources;
         this.coordinator = coordinator;
@@ -59,7 +63,7 @@ public final class HistoryLookup {
                                 .thenApply(HistoryLookup::certain));
     }
 
-    /** Null if an owner should be asked first. */
+    /** Returns the local result, or null if a read barrier is needed. */
     private @Nullable HistoryResult atHand(HistoryQuery question) {
         Set<Integer> concerned = concerned(question);
         if (ReplicaFreshness.isCatalogueOld(sources.cluster())
@@ -70,7 +74,7 @@ public final class HistoryLookup {
         return found.value().tenures().isEmpty() ? null : answer(found.value(), found.positions());
     }
 
-    /** What a segment's log decides later, it stamps with no earlier time than the last step's. */
+    /** Returns whether the replica has every entry before the time. Timestamps in a segment's log never decrease. */
     private boolean hasAllBefore(int segment, long millis) {
         Position position = sources.store().segment(segment).position();
         return sources.intact().test(segment) && position != null && position.clockMillis() >= millis;
@@ -84,7 +88,10 @@ public final class HistoryLookup {
                 question.toMillis());
     }
 
-    /** Those of the pools that have or had the address, and those that may have had such a pool and never got here. */
+    /**
+     * Returns the segments of the pools that contain or contained the address. It adds every replicated segment of
+     * unknown staleness, which may have had such a pool without this node's knowledge.
+     */
     private Set<Integer> concerned(HistoryQuery question) {
         Set<Integer> concerned = new TreeSet<>();
         sources.directory()
@@ -102,14 +109,14 @@ public final class HistoryLookup {
         return concerned.isEmpty() ? Set.of(META_SEGMENT) : concerned;
     }
 
-    /** That nobody had it is said only by copies that are level with their owners. */
+    /** Rejects an empty result unless every relevant replica has caught up. */
     private static HistoryResult certain(LocalRead<Past> found) {
         if (found.value().tenures().isEmpty() && !found.lagging().isEmpty()) {
             throw Problem.retry(
                             Reason.OWNER_UNREACHABLE,
                             RETRY_AFTER,
-                            "nobody is known here to have had it, and this node's copy of segment %d may be behind its"
-                                    + " owner: try again in a second, or ask another node",
+                            "This node knows no holder of the address, but its replica of segment %d may be behind its"
+                                    + " leader. Retry in a second, or use another node.",
                             found.lagging().iterator().next())
                     .exception();
         }

@@ -26,11 +26,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads who had an address, and for whom it was reserved, out of this node's store: the rows of history, which are in order
- * of time for each unit, and what has not ended. Thread-safe; blocks on disk.
+ * Reads the holders and reservations of an address from this node's store. It combines the history rows, which are in
+ * chronological order for each unit, with the current allocation and reservation. Thread-safe; blocks on disk.
  */
 public final class HistoryReader {
-    /** So many tenures are answered at most, and so many times of reservations. */
+    /** The maximum number of history entries in a result. The same limit applies to reservation periods. */
     public static final int TENURES_MAX = 10_000;
 
     private static final Comparator<HistoryEntry> SHOWN_ORDER =
@@ -46,13 +46,13 @@ public final class HistoryReader {
     }
 
     /**
-     * What is known of an address.
+     * The stored history of an address.
      *
-     * @param tenures in order of time
-     * @param reservations in order of time
-     * @param truncated there were more than {@value #TENURES_MAX}
-     * @param segments that were read
-     * @param knownFromMillis what ended before is not kept any more; 0: nothing was there to forget
+     * @param tenures the holders, in chronological order
+     * @param reservations in chronological order
+     * @param truncated whether either list had more than {@value #TENURES_MAX} elements
+     * @param segments the segments that were read
+     * @param knownFromMillis entries that ended earlier are no longer retained; 0 if there is no such limit
      */
     public record Past(
             List<HistoryEntry> tenures,
@@ -62,12 +62,12 @@ public final class HistoryReader {
             long knownFromMillis) {}
 
     /**
-     * Everybody who had the address at some moment of the time span, or for whom it was reserved, in whatever pool was there
-     * then. Fails with INVALID_FIELD for a prefix that several might have had a part of.
+     * Returns every holder and reservation of the address during the time range, across all pools that contained it.
+     * Throws INVALID_FIELD for a prefix that spans several units.
      *
-     * @param pools that ever had it or a part of it, see {@link PoolDirectory#everOverlapping}
-     * @param address full-length address, or a prefix inside of what was handed out
-     * @param toMillis after fromMillis; a moment of the span is before it
+     * @param pools the pools that ever overlapped the address; see {@link PoolDirectory#everOverlapping}
+     * @param address a full-length address, or a prefix inside an allocated prefix
+     * @param toMillis the end of the range, exclusive
      */
     public Past read(List<PoolEntry> pools, Prefix address, long fromMillis, long toMillis) {
         List<HistoryEntry> found = new ArrayList<>();
@@ -105,20 +105,20 @@ public final class HistoryReader {
         return List.copyOf(all.subList(0, Math.min(all.size(), TENURES_MAX)));
     }
 
-    /** By the clock of the segment's log, as its members forget by it. */
+    /** Returns the start of the pool's retention period by the segment's log clock, which also drives pruning. */
     private long keptFromMillis(PoolEntry pool) {
         Position position = store.segment(pool.segment()).position();
         long keptMillis = TimeUnit.SECONDS.toMillis(pool.spec().terms().historySeconds());
         return position == null ? 0 : Math.max(0, position.clockMillis() - keptMillis);
     }
 
-    /** What ended before may be gone though the pool keeps it by now: it kept less once. */
+    /** Returns the time before which history may have been pruned, possibly under an earlier and shorter retention. */
     private long forgottenBefore(PoolEntry pool) {
         byte[] row = store.segment(pool.segment()).get(RowKeys.pool(pool.instance()));
         return row == null ? 0 : PoolRow.decode(row).historyFromMillis();
     }
 
-    /** A unit during a time: what ended after its beginning and began before its end. */
+    /** Selects the periods of one unit that ended after {@code fromMillis} and began before {@code toMillis}. */
     private record Span(PoolEntry pool, long unit, long fromMillis, long toMillis) {
         void tenures(StoreSnapshot rows, List<HistoryEntry> to) {
             byte[] first = RowKeys.history(pool.instance(), unit, Math.max(0, fromMillis + 1));
@@ -152,7 +152,7 @@ public final class HistoryReader {
             }
         }
 
-        /** False if it began later. */
+        /** Adds the reservation, or returns false if it began after the range. */
         private boolean add(byte[] value, long endedMillis, List<ReservationPeriod> to) {
             ReservationRow row = ReservationRow.decode(value);
             boolean belongs = row.sinceMillis() < toMillis;
@@ -179,7 +179,10 @@ public final class HistoryReader {
                 row.reason());
     }
 
-    /** What has not ended, or ended with its gateway's release though its row does not say so yet. */
+    /**
+     * Returns the entry of the unit's current allocation row, or null. The entry has an end if a bulk release of its
+     * BNG has ended the allocation but has not rewritten the row yet.
+     */
     private static @Nullable HistoryEntry open(PoolEntry pool, long unit, byte @Nullable [] value, CutoffsRow cutoffs) {
         if (value == null || !UnitRow.isAllocation(value)) {
             return null;

@@ -4,9 +4,12 @@ import io.nexus.api.service.read.ReadPosition;
 import java.util.List;
 
 /**
- * @param tenures in order of time
- * @param reservations in order of time
- * @param truncated there were more
+ * The history of an address, with the position of each segment that was read.
+ *
+ * @param tenures the holders, in chronological order
+ * @param reservations in chronological order
+ * @param truncated whether entries were omitted
+ * @param knownFromMillis entries that ended earlier are no longer retained; 0 if there is no such limit
  */
 public record HistoryResult(
         List<HistoryEntry> tenures,

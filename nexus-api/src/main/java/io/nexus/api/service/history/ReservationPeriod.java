@@ -4,11 +4,11 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Prefix;
 
 /**
- * That an address or prefix was reserved for somebody for some time. It does not say that anybody had it: that is a
- * {@link HistoryEntry}.
+ * A period during which an address or prefix was reserved. It does not imply an allocation, which a
+ * {@link HistoryEntry} records.
  *
- * @param fromMillis 0: it is not known since when
- * @param toMillis when it ended; 0: it has not
+ * @param fromMillis the start of the period; 0 if it is unknown
+ * @param toMillis the end of the period; 0 if it has not ended
  */
 public record ReservationPeriod(
         String poolId, String space, Prefix prefix, Claimant claimant, long fromMillis, long toMillis) {}

@@ -30,7 +30,10 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads out of this node's store why an address is as it is, and what is reserved. Thread-safe; blocks on disk. */
+/**
+ * Reads the state of addresses and the reservations of pools from this node's store, mainly for {@code explain}. A unit
+ * is one allocatable address or prefix of a pool. Thread-safe; blocks on disk.
+ */
 public final class UnitReader {
     private final NodeStore store;
     private final PoolDirectory directory;
@@ -40,10 +43,10 @@ public final class UnitReader {
         this.directory = directory;
     }
 
-    /** That a unit of a pool is only for one. */
+    /** An address or prefix that only the claimant may receive. */
     public record Reservation(Prefix prefix, Claimant claimant) {}
 
-    /** The reservations of a pool, in order of its units. */
+    /** Returns the reservations of a pool in address order. */
     public List<Reservation> reservations(PoolEntry pool) {
         List<Reservation> found = new ArrayList<>();
         SegmentStore rows = store.segment(pool.segment());
@@ -56,7 +59,7 @@ public final class UnitReader {
         return found;
     }
 
-    /** The unit that the address lies in; empty: no pool of the space has it. */
+    /** Returns the unit that contains the address, or an empty list if no pool of the address space contains it. */
     public List<UnitView> byAddress(String space, Prefix address) {
         PoolEntry pool = directory.containing(space, address);
         OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), address);
@@ -67,8 +70,8 @@ public final class UnitReader {
     }
 
     /**
-     * What the subscriber has, what it may come back to, and what is reserved for it. The result is that of the spelling
-     * that a lookup finds, or else of the most exact spelling that has anything.
+     * Returns the units that a subscriber holds, may reclaim or has reserved. It uses the spelling of the id that a
+     * lookup would find, or else the closest spelling that has any unit.
      */
     public List<UnitView> bySubscriber(String subscriber) {
         Map<String, List<UnitView>> bySpelling = new LinkedHashMap<>();
@@ -97,8 +100,9 @@ public final class UnitReader {
     }
 
     /**
-     * The spelling for an allocation in these pools: one that holds an address here, else one that holds an address
-     * elsewhere, else one that may return to an address here. A reservation for the given spelling overrides the last two.
+     * Chooses the spelling for an allocation in these pools: one that holds an address in them, else one that holds an
+     * address elsewhere, else one that may reclaim an address in them. A reservation for the given spelling overrides
+     * the last two.
      */
     public String spellingInUse(String subscriber, List<String> poolIds) {
         String elsewhere = null;
@@ -145,15 +149,16 @@ public final class UnitReader {
         return false;
     }
 
-    /** The units that exactly this subscriber id holds or may return to. */
+    /** Returns the units that exactly this subscriber id holds or may reclaim. */
     private List<UnitView> indexed(String subscriber) {
         List<UnitView> found = new ArrayList<>();
         store.holdings(SubscriberHash.of(subscriber), (segment, key, value) -> {
             UnitRow row = UnitRow.decode(value);
             PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-            if (pool != null && row.owner().subscriber().equals(subscriber)) { // others may have the same hash
+            if (pool != null
+                    && row.owner().subscriber().equals(subscriber)) { // another subscriber may have the same hash
                 UnitView view = view(pool, RowKeys.unit(key), row);
-                if (view.owner() != null) { // else it ended with its gateway's release, and nothing is left of it
+                if (view.owner() != null) { // null if a bulk release of its BNG has freed the unit
                     found.add(view);
                 }
             }
@@ -196,7 +201,9 @@ public final class UnitReader {
                 facts.why);
     }
 
-    /** What has ended with its gateway's release is what it will be when its row says so. */
+    /**
+     * Returns the row as it will be once a pending bulk release of its BNG has rewritten it; null if that deletes it.
+     */
     private @Nullable UnitRow seen(PoolEntry pool, UnitRow row, boolean isReserved) {
         if (!(row instanceof AllocationRow held) || held.attachment().gateway().isEmpty()) {
             return row;
@@ -217,12 +224,12 @@ public final class UnitReader {
     private static Facts held(AllocationRow row) {
         State state = row.stage().isOffer() ? State.OFFERED : State.ACTIVE;
         String why = row.stage().isOffer()
-                ? "offered to " + row.owner().subscriber() + ": free again unless it is confirmed by "
+                ? "offered to " + row.owner().subscriber() + "; the offer expires unless it is confirmed by "
                         + time(row.expiresAtMillis())
                 : row.expiresAtMillis() == 0
-                        ? row.owner().subscriber() + " has it for good"
-                        : row.owner().subscriber() + " has it until " + time(row.expiresAtMillis())
-                                + " unless it renews";
+                        ? "permanently allocated to " + row.owner().subscriber()
+                        : "allocated to " + row.owner().subscriber() + " until " + time(row.expiresAtMillis())
+                                + " unless it is renewed";
         return new Facts(
                 state, row.owner(), row.allocatedAtMillis(), row.expiresAtMillis(), why + LeaseUsageText.of(row));
     }
@@ -234,27 +241,30 @@ public final class UnitReader {
             return facts(
                     State.DECLINED,
                     left,
-                    "it rests until " + free + ": " + who + " found it in use, another line reported it, or it was"
-                            + " reserved soon after its use");
+                    "quarantined until " + free + ": " + who
+                            + " found it in use, another line reported it, or it was reserved soon after its last use");
         }
         if (left.freeAtMillis() <= nowMillis) {
-            return facts(State.FREE, left, who + " had it last and gets it again as long as nobody else needed it");
+            return facts(
+                    State.FREE,
+                    left,
+                    "free; its last holder, " + who + ", gets it again unless it is reallocated first");
         }
         if (left.heldUntilMillis() > nowMillis) {
             boolean isKept = left.kind() == FormerRow.Kind.KEPT;
             return facts(
                     State.HELD,
                     left,
-                    who + " had it and has the first right to it until " + time(left.heldUntilMillis()) + "; "
+                    "on hold for its last holder, " + who + ", until " + time(left.heldUntilMillis()) + "; "
                             + (isKept
-                                    ? "nobody else gets it before " + free
-                                    : "somebody else gets it only if the pool has nothing else left"));
+                                    ? "no other subscriber gets it before " + free
+                                    : "another subscriber gets it only if the pool is otherwise full"));
         }
         boolean mayReturn = left.kind().isForItsOwner();
         return facts(
                 State.QUARANTINED,
                 left,
-                "it rests until " + free + " after its use by " + who + (mayReturn ? ", who may return" : ""));
+                "quarantined until " + free + " after its use by " + who + (mayReturn ? ", who may reclaim it" : ""));
     }
 
     private static Facts facts(State state, FormerRow left, String why) {
@@ -264,15 +274,19 @@ public final class UnitReader {
     private static Facts unused(PoolEntry pool, long unit, @Nullable Claimant claimant) {
         AddressPlan plan = AddressPlan.of(pool.spec());
         if (!plan.stays(unit)) {
-            return new Facts(State.EXCLUDED, null, 0, 0, "in the part that the pool gives up");
+            return new Facts(State.EXCLUDED, null, 0, 0, "in the range that is being removed from the pool");
         }
         if (plan.isWithheld(unit)) {
             return new Facts(
-                    State.EXCLUDED, null, 0, 0, "kept out of the pool: network, broadcast, gateway or excluded");
+                    State.EXCLUDED,
+                    null,
+                    0,
+                    0,
+                    "not allocatable: network, broadcast, default gateway or excluded address");
         }
         return claimant != null
                 ? new Facts(State.RESERVED, null, 0, 0, "reserved for " + claimant)
-                : new Facts(State.FREE, null, 0, 0, "nobody has it or a right to it");
+                : new Facts(State.FREE, null, 0, 0, "not allocated, on hold or reserved");
     }
 
     private static String time(long millis) {

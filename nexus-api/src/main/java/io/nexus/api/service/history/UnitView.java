@@ -6,13 +6,13 @@ import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is the matter with one address or prefix of a pool, as this node's store has it.
+ * The state of one address or prefix of a pool, according to this node's store.
  *
- * @param owner who has it, or had it last; null: nobody that is remembered
- * @param claimant for whom it is reserved; null: for nobody
- * @param sinceMillis when the state began; 0: not known
- * @param untilMillis when it ends by itself; 0: never
- * @param why one sentence
+ * @param owner the current or last holder; null if none is recorded
+ * @param claimant the party for which the unit is reserved; null if it is not reserved
+ * @param sinceMillis the start of the state; 0 if it is unknown
+ * @param untilMillis the time at which the state expires; 0 if it does not
+ * @param why a one-line explanation for operators
  */
 public record UnitView(
         String poolId,
@@ -25,7 +25,7 @@ public record UnitView(
         long untilMillis,
         String why) {
 
-    /** Of an address. */
+    /** The states of a unit. The names are part of the API. */
     public enum State {
         FREE,
         OFFERED,

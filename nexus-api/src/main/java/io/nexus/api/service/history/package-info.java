@@ -1,4 +1,4 @@
-/** Reads who held an address in the past, and explains its present state. */
+/** Reads the past holders of an address and explains its present state. */
 @NullMarked
 package io.nexus.api.service.history;
 

@@ -30,19 +30,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers from this node's store where that is enough, and from the owners where it is not: for segments whose copy is
- * older than the caller allows or has not reached the write that the caller names, and wherever nothing was found.
- *
- * <p>A copy that is known to be wrong, or is being replaced, answers only a caller who asked for no freshness at all, and
- * only if the owner cannot be asked: what was found there is mostly right, and worth more to such a caller than an
- * error. Its staleness is not known then.
- *
- * <p>An allocation lies in the stream of its segment together with its pool. So the owner of the pool's segment can say
- * that there is none while the pool is open there, and where the pool is not known here, or has ended, all owners
- * together can.
+ * The server's implementation of {@link Lookups}. It maps each request to the segments that can answer it and passes it
+ * to {@link ReadCoordinator}, which chooses between the local replicas and the leaders. Thread-safe.
  */
 public final class LocalLookups implements Lookups {
-    /** Which pools there are is known from there: an address without a pool is as fresh as that. */
+    /** The catalogue alone determines that an address belongs to no pool. */
     private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
 
     private final ReadSources sources;
@@ -51,7 +43,11 @@ public final class LocalLookups implements Lookups {
     private final UnitReader unitReader;
     private final HistoryLookup past;
 
-    /** @param executor reads the store and may block; futures complete on it, or on gRPC's threads */
+    /**
+     * Creates the lookups of one node.
+     *
+     * @param executor reads the store and may block; futures complete on it or on gRPC threads
+     */
     public LocalLookups(ReadSources sources, Executor executor) {
         this.sources = sources;
         this.executor = executor;
@@ -166,11 +162,11 @@ public final class LocalLookups implements Lookups {
         executor.execute(lookups);
     }
 
-    /** On a thread that may block on disk. */
+    /** Runs a read on a thread that may block on disk. */
     private <T> CompletableFuture<T> here(Supplier<T> reading) {
         try {
             return CompletableFuture.supplyAsync(reading, executor);
-        } catch (ProblemException e) { // they have too much to do
+        } catch (ProblemException e) { // the executor is overloaded
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Lookups with what callers wrote checked, and with what a gateway needs to know of the pool. Never blocks. */
+/**
+ * Serves the lookup requests of all transports. It validates a request, calls {@link Lookups}, and adds the pool
+ * settings that a BNG needs to each allocation. Thread-safe; never blocks.
+ */
 public final class LookupService {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -35,7 +38,11 @@ public final class LookupService {
     private final PoolDirectory directory;
     private final String selfId;
 
-    /** @param selfId this node's id, told with each answer */
+    /**
+     * Creates the service.
+     *
+     * @param selfId this node's id, which each response reports
+     */
     public LookupService(Lookups lookups, PoolResolver resolver, PoolDirectory directory, String selfId) {
         this.lookups = lookups;
         this.grouped = new PoolGroupLookups(lookups, resolver);
@@ -44,12 +51,12 @@ public final class LookupService {
     }
 
     /**
-     * What a lookup found.
+     * The response to a lookup.
      *
-     * @param holdings IPv4 before IPv6, newest first; empty only if every owner concerned agreed
+     * @param holdings IPv4 before IPv6, then newest first; empty only if all relevant leaders confirmed that
      */
     public record Found(List<AllocationView> holdings, List<ReadPosition> asOf, String answeredBy) {
-        /** The answer is at most this old, in milliseconds; -1: unknown. */
+        /** Returns an upper bound on the age of the response, or -1 if it is unknown. */
         public long stalenessMillis() {
             return ReadPosition.stalenessMillis(asOf);
         }
@@ -67,13 +74,13 @@ public final class LookupService {
     }
 
     /**
-     * What the subscriber holds, under the most exact spelling of its id that holds anything.
+     * Finds a subscriber's allocations, under the closest spelling of its id that has any.
      *
-     * @param poolId of a pool or a group; null: in all pools
+     * @param poolId the id of a pool or pool group; null for all pools
      */
     public CompletableFuture<Found> bySubscriber(
             String subscriber, @Nullable String poolId, Requests.Freshness freshness, long deadlineNanos) {
-        boolean isFilling = isFilling(poolId); // as of before it is looked for
+        boolean isFilling = isFilling(poolId); // checked first, because a restore may finish during the lookup
         return guarded(() -> grouped.bySubscriber(
                         RequestValidator.subscriber(subscriber),
                         poolId == null ? null : RequestValidator.pool("pool_id", poolId),
@@ -82,17 +89,17 @@ public final class LookupService {
                 .thenApply(answer -> found(answer, isFilling).requestedAs(subscriber));
     }
 
-    /** What the subscriber holds as far as this node knows: no owner is waited for, also where nothing is found. */
+    /** Finds a subscriber's allocations in the local replicas. Never waits for a leader, even if nothing is found. */
     public CompletableFuture<List<AllocationView>> known(String subscriber) {
         return guarded(() -> lookups.known(RequestValidator.subscriber(subscriber)))
                 .thenApply(this::holdings);
     }
 
     /**
-     * Whose the address is: the allocation that contains it. Fails with INVALID_FIELD for a prefix that several may have a
-     * part of.
+     * Finds the allocation that contains an address or prefix. Fails with INVALID_FIELD for a prefix that spans several
+     * units of a pool.
      *
-     * @param space empty: the default space
+     * @param space empty for the default address space
      */
     public CompletableFuture<Found> byAddress(
             String ip, String space, Requests.Freshness freshness, long deadlineNanos) {
@@ -116,12 +123,12 @@ public final class LookupService {
     }
 
     /**
-     * Who had an address, and when, and for whom it was reserved.
+     * The response to a history lookup.
      *
-     * @param tenures in order of time
-     * @param reservations for whom, in order of time: nobody had it by that
-     * @param truncated there were more: ask for a shorter time
-     * @param knownFromMillis what ended before is not kept any more; 0: nothing was there to forget
+     * @param tenures the holders, in chronological order
+     * @param reservations in chronological order; a reservation does not imply that the address was allocated
+     * @param truncated whether entries were omitted; the caller should query a shorter range
+     * @param knownFromMillis entries that ended earlier are no longer retained; 0 if there is no such limit
      */
     public record WhoHad(
             List<HistoryEntry> tenures,
@@ -132,8 +139,8 @@ public final class LookupService {
             long knownFromMillis) {}
 
     /**
-     * Who had the address at some moment of the time span, and for whom it was reserved. Fails with OWNER_UNREACHABLE where
-     * nobody is known to have had it, and the owner may know somebody.
+     * Finds the holders and reservations of an address during a time range. Fails with OWNER_UNREACHABLE if the local
+     * replica has no holder and cannot be confirmed to be current.
      */
     public CompletableFuture<WhoHad> whoHad(
             Requests.HistoryRequest past, Requests.Freshness freshness, long deadlineNanos) {
@@ -149,14 +156,15 @@ public final class LookupService {
     }
 
     /**
-     * Why things are as they are.
+     * The response to an explain request.
      *
-     * @param units empty: no pool has the address, or the subscriber has nothing and no right to anything
-     * @param outlooks for a subscriber in a pool: what it would be given there now
+     * @param units empty if no pool contains the address, or if the subscriber has no allocation, reservation or right
+     *     to return
+     * @param outlooks for a subscriber and a pool, the result that an allocate would have now
      */
     public record Explained(
             List<UnitView> units, List<DryRunResult> outlooks, List<ReadPosition> asOf, String answeredBy) {
-        /** Only of the pools that these are about. */
+        /** Adds dry runs and keeps only the units of their pools. */
         public Explained with(List<DryRunResult> further) {
             List<UnitView> there = units.stream()
                     .filter(unit -> further.stream()
@@ -167,9 +175,9 @@ public final class LookupService {
     }
 
     /**
-     * Why the address is as it is. Fails with INVALID_FIELD for a prefix that several may have a part of.
+     * Explains the state of an address. Fails with INVALID_FIELD for a prefix that spans several units of a pool.
      *
-     * @param space empty: the default space
+     * @param space empty for the default address space
      */
     public CompletableFuture<Explained> explainAddress(String ip, String space, long deadlineNanos) {
         return guarded(() ->
@@ -191,25 +199,25 @@ public final class LookupService {
         return new Explained(found.units(), List.of(), found.asOf(), selfId);
     }
 
-    /** What is reserved in a pool. */
+    /** Lists the reservations of a pool. */
     public CompletableFuture<List<UnitReader.Reservation>> reservations(String poolId) {
         return guarded(() -> {
             PoolEntry pool = directory.byId(RequestValidator.pool("pool_id", poolId));
             if (pool == null) {
-                throw new Problem(Reason.NO_SUCH_POOL, "there is no pool " + poolId, "pool_id", null).exception();
+                throw PoolResolver.noSuchPool("pool_id", poolId);
             }
             return lookups.reservations(pool);
         });
     }
 
-    /** @param poolId of a pool or a group; null: all pools */
+    /** Returns whether a relevant pool is being restored. For a pool group or null, every pool counts. */
     private boolean isFilling(@Nullable String poolId) {
         return directory.isFilling(null) && directory.isFilling(poolId == null ? null : directory.byId(poolId));
     }
 
     private boolean isFilling(String space, String ip) {
         if (!directory.isFilling(null)) {
-            return false; // nearly always
+            return false; // the usual case: no restore is in progress
         }
         Parsed<Prefix> address = AddressText.parseAddressOrPrefix(ip);
         PoolEntry pool = address.isOk()
@@ -218,7 +226,10 @@ public final class LookupService {
         return pool != null && directory.isFilling(pool);
     }
 
-    /** Of what was not found, by the pools that this node knows now that the owners were asked. */
+    /**
+     * Rejects a prefix that is wider than a unit of a pool that it overlaps. This runs after a miss, when the lookup
+     * has already consulted the leaders and the directory is as current as it will get.
+     */
     private void requireNarrow(String ip, String space) {
         Prefix asked = RequestValidator.address(ip);
         String spaceName = RequestValidator.space(space);
@@ -235,13 +246,15 @@ public final class LookupService {
         }
     }
 
-    /** @param isFilling that nothing was found says nothing yet */
+    /**
+     * @param isFilling whether a restore is in progress, which makes an empty result inconclusive
+     */
     private Found found(LookupResult answer, boolean isFilling) {
         if (answer.allocations().isEmpty() && isFilling) {
             throw Problem.retry(
                             Reason.SEGMENT_RECOVERING,
                             RETRY_AFTER,
-                            "a pool is coming back from a backup, and it is not known yet who has what: try again")
+                            "A pool is being restored from a backup, and its allocations are not complete yet. Retry shortly.")
                     .exception();
         }
         return new Found(holdings(answer), answer.asOf(), selfId);

@@ -17,62 +17,76 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers from this node's own store. Never blocks; futures fail with
- * {@link io.nexus.api.error.ProblemException}: STALE_READ, OWNER_UNREACHABLE (not in the local store and the owner
- * could not be asked), WRITE_LOST (a token of a lost branch), INVALID_FIELD (a token that no owner gave). An empty answer
- * is only given when every owner concerned agreed. What a caller demands holds together: the write, the bound and the
- * owner's word.
+ * Looks up allocations, their history and the state of addresses.
+ *
+ * <p>Lookups by subscriber or address return an empty result only if the leaders of all relevant segments confirm it.
+ * No method blocks. Futures fail with a {@link io.nexus.api.error.ProblemException}:
+ *
+ * <ul>
+ *   <li>STALE_READ if the required freshness cannot be reached;
+ *   <li>OWNER_UNREACHABLE if the read needs a leader that is unavailable;
+ *   <li>WRITE_LOST if a recovery may have discarded the write of the consistency token;
+ *   <li>INVALID_FIELD if no leader issued the token.
+ * </ul>
  */
 public interface Lookups extends ConsistencyWaiter {
-    /** A segment without an exact match answers with the next of {@link Ids#spellings} that it has. */
+    /**
+     * Finds a subscriber's allocations. A segment without an exact match returns those of the first other spelling that
+     * it has; see {@link Ids#spellings}.
+     */
     CompletableFuture<LookupResult> bySubscriber(
             String subscriber, @Nullable String poolId, ReadConsistency demand, long deadlineNanos);
 
     /**
-     * What the subscriber holds in any of these pools, by one read of this node's own store on the calling thread. Nobody is
-     * asked: empty where nothing is in memory, or not to be trusted.
+     * Finds a subscriber's allocations in the given pools with one in-memory read on the calling thread. The result is
+     * empty if nothing is found in memory or a replica is not intact; no leader is asked.
      */
     Optional<LookupResult> atHand(String subscriber, List<String> poolIds);
 
-    /** @param address full-length address or a prefix; finds the allocation that contains it */
+    /** Finds the allocation that contains a full-length address or a prefix. */
     CompletableFuture<LookupResult> byAddress(String space, Prefix address, ReadConsistency demand, long deadlineNanos);
 
-    /** What exactly this subscriber id holds by this node's own store. Nobody is asked, also where nothing is found: it may be behind. */
+    /**
+     * Finds the allocations of exactly this subscriber id in the local replicas, which may lag. Never asks a leader.
+     */
     CompletableFuture<LookupResult> known(String subscriber);
 
-    /** The spelling under which to allocate to a subscriber in these pools, by the local replicas. */
+    /** Returns the spelling under which to allocate to a subscriber in these pools, according to the local replicas. */
     CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds);
 
-    /** Whether this node believes that it leads the segments of all these pools. No quorum has confirmed that. */
+    /**
+     * Returns whether this node believes that it leads the segments of all these pools. No quorum has confirmed that.
+     */
     default boolean leads(List<String> poolIds) {
         return false;
     }
 
     /**
-     * Who had an address at some moment of a time span. Of what the store may not have yet, the owners are waited for; if
-     * they cannot be asked, whoever is known here is told, with the store's age, but never that it was nobody.
+     * Finds the holders of an address during a time range. If the local replicas may lack entries, the lookup waits for
+     * a read barrier. If the barrier fails, it returns the locally known holders with their staleness, but never an
+     * empty result.
      */
     CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadlineNanos);
 
     /**
-     * Why an address is as it is; no units: no pool has it. Everything that was acknowledged before is taken into account,
-     * unless an owner cannot be asked: then it is what this node knows, and its age is told.
+     * Explains the state of an address; the result has no units if no pool contains it. The result includes every
+     * acknowledged write, unless a leader is unreachable; it then shows the local state and its staleness.
      */
     CompletableFuture<Explanation> explain(String space, Prefix address, long deadlineNanos);
 
-    /** What a subscriber has or may come back to, and why; as fresh as that of an address. */
+    /** Explains the addresses that a subscriber holds or may reclaim, as fresh as the explanation of an address. */
     CompletableFuture<Explanation> explain(String subscriber, long deadlineNanos);
 
-    /** What is reserved in the pool, from this node's own store. */
+    /** Lists the pool's reservations from the local replica. */
     CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool);
 
-    /** @param asOf how fresh, for each segment that was read */
+    /** The state of some addresses, and the position of each segment that was read. */
     record Explanation(List<UnitView> units, List<ReadPosition> asOf) {}
 
     /**
-     * Runs a task that makes many lookups on a thread for lookups, on which each of them then reads at once: handing each
-     * over would cost more than it takes. Throws {@link io.nexus.api.error.ProblemException} OVERLOADED if there is too
-     * much to do already.
+     * Runs a task on a lookup thread. The lookups that the task starts then read the store inline, because a thread
+     * handoff for each would cost more than the read. Throws a {@link io.nexus.api.error.ProblemException} with
+     * OVERLOADED if the queue is full.
      */
     void together(Runnable lookups);
 }

@@ -25,15 +25,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lookups where the pool may be a group. What this node has in memory is answered if the caller sets no condition, as for
- * a pool. Else each pool of the group is asked as if it had been named alone: what was found is answered also where another
- * pool could not be asked; nothing only if all agree, and the catalogue's owner has no other list of them. Thread-safe, never
- * blocks.
+ * Looks up a subscriber by an id that may name a pool or a pool group.
+ *
+ * <p>For a pool group, a lookup without a consistency requirement first tries the in-memory data. Otherwise it queries
+ * each pool of the group separately. Allocations that it finds are returned even if another pool's lookup fails. An
+ * empty result requires that every pool confirms it and that the catalogue's leader confirms the list of pools.
+ * Thread-safe; never blocks.
  */
 public final class PoolGroupLookups {
     private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
     private static final ReadConsistency OWNER = new ReadConsistency(null, 0, true);
-    /** How long the catalogue's owner is waited for where something was found. */
+    /** Time to wait for the catalogue's leader when the lookup already has a result to fall back on. */
     private static final long DOUBT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Lookups lookups;
@@ -44,7 +46,11 @@ public final class PoolGroupLookups {
         this.resolver = resolver;
     }
 
-    /** @param poolId of a pool or a group; null: all */
+    /**
+     * Finds a subscriber's allocations.
+     *
+     * @param poolId the id of a pool or pool group; null for all pools
+     */
     public CompletableFuture<LookupResult> bySubscriber(
             String subscriber, @Nullable String poolId, ReadConsistency demand, long deadlineNanos) {
         CompletableFuture<LookupResult> answer = poolId == null || resolver.isListedPool(poolId)
@@ -53,7 +59,9 @@ public final class PoolGroupLookups {
         return answer.thenApply(found -> ofBestSpelling(subscriber, found));
     }
 
-    /** Segments and pools answer separately, so they may have matched different spellings of the id. */
+    /**
+     * Keeps only the closest spelling of the id. Segments and pools are read separately and may match different ones.
+     */
     private static LookupResult ofBestSpelling(String subscriber, LookupResult answer) {
         List<Allocation> all = answer.allocations();
         boolean isMixed = false;
@@ -77,7 +85,7 @@ public final class PoolGroupLookups {
         return allocation.owner().subscriber();
     }
 
-    /** By an id that is a group's, or that this node does not know. */
+    /** One lookup by an id that names a pool group or that this node does not know. */
     private final class Search {
         private final String subscriber;
         private final String id;
@@ -96,7 +104,7 @@ public final class PoolGroupLookups {
             Token token = demand.token();
             return group == null || token == null || resolver.hasPoolInSegment(group, token.stream())
                     ? answer(group)
-                    // The write may be in a pool that came to the group since.
+                    // The token's write may be in a pool that has joined the group since.
                     : lookups.level(demand, () -> CATALOGUE, deadlineNanos)
                             .thenCompose(level -> answer(resolver.localGroup(id)));
         }
@@ -114,7 +122,7 @@ public final class PoolGroupLookups {
                     : inGroup(group, subscriber, demand, deadlineNanos);
         }
 
-        /** Looks again if this node's list of the group's pools was an old one. */
+        /** Catches up the catalogue, and repeats the lookup if the pool group has changed. */
         private CompletableFuture<LookupResult> ofAllPools(@Nullable GroupEntry group, LookupResult answer) {
             boolean foundAny = !answer.allocations().isEmpty();
             long now = System.nanoTime();
@@ -132,7 +140,7 @@ public final class PoolGroupLookups {
             GroupEntry group, String subscriber, ReadConsistency demand, long deadlineNanos) {
         Optional<LookupResult> atHand =
                 demand.equals(ReadConsistency.LOCAL) ? lookups.atHand(subscriber, group.pools()) : Optional.empty();
-        // What is only offered may not be what the subscriber sits on.
+        // An offer alone is inconclusive: the subscriber may hold a confirmed allocation in another pool.
         return atHand.filter(answer -> isAnyMoreThanOffered(answer.allocations()))
                 .map(answer ->
                         CompletableFuture.completedFuture(new LookupResult(shown(answer.allocations()), answer.asOf())))
@@ -171,7 +179,7 @@ public final class PoolGroupLookups {
         return found.stream().anyMatch(allocation -> !allocation.stage().isOffer());
     }
 
-    /** Offers only where there is nothing more. */
+    /** Sorts the allocations, and drops offers if any allocation is confirmed. */
     private static List<Allocation> shown(List<Allocation> found) {
         boolean isMore = isAnyMoreThanOffered(found);
         return found.stream()
@@ -180,7 +188,7 @@ public final class PoolGroupLookups {
                 .toList();
     }
 
-    /** What is told is true of all that was read. */
+    /** Returns the staler position, so that the reported bound holds for every read. */
     private static ReadPosition older(ReadPosition one, ReadPosition other) {
         boolean isOneOlder = one.stalenessMillis() < 0
                 || (other.stalenessMillis() >= 0 && one.stalenessMillis() > other.stalenessMillis());

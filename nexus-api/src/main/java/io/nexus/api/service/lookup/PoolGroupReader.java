@@ -21,15 +21,19 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node's store knows of an owner in a pool group: where to look first. It may lag, so nothing is refused or
- * given on its word alone. Thread-safe.
+ * Reads a holder's state in a pool group from the local replicas, so that an allocation knows which pool to try first.
+ * The replicas may lag, so the result is only a hint and never decides a request. Thread-safe.
  */
 public final class PoolGroupReader {
     private final NodeStore store;
     private final PoolDirectory directory;
     private final Executor executor;
 
-    /** @param executor may block on disk */
+    /**
+     * Creates the reader.
+     *
+     * @param executor may block on disk
+     */
     public PoolGroupReader(NodeStore store, PoolDirectory directory, Executor executor) {
         this.store = store;
         this.directory = directory;
@@ -37,11 +41,11 @@ public final class PoolGroupReader {
     }
 
     /**
-     * Of one owner in one group.
+     * The locally known state of one holder in one pool group.
      *
-     * @param claimed its seat in another segment than the home, as the home has it; null: none
-     * @param held what it has in pools of the group, offers aside
-     * @param rights pools of the group in which it has nothing but may come back to something
+     * @param claimed the allocation outside the group's home segment that the holder's binding points to; null if none
+     * @param held the holder's allocations in the group's pools, without offers
+     * @param rights the group's pools in which the holder has no allocation but may reclaim an address
      */
     public record Known(@Nullable Allocation claimed, List<Allocation> held, List<PoolEntry> rights) {}
 
@@ -49,7 +53,7 @@ public final class PoolGroupReader {
         return CompletableFuture.supplyAsync(() -> read(group, owner), executor);
     }
 
-    /** The subscriber's allocations and rights to return in all pools. */
+    /** Returns the subscriber's allocations and rights to return in all pools. */
     public CompletableFuture<List<StoredUnit>> unitsOf(String subscriber) {
         return CompletableFuture.supplyAsync(
                 () -> {

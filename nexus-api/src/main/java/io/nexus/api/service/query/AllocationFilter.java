@@ -8,22 +8,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which allocations are wanted: all that is given must fit.
+ * Selects the allocations of a listing. An allocation must match every criterion that is set.
  *
- * @param poolId null: of all pools
- * @param gateway empty: through any
- * @param circuit empty: on any
- * @param withinSeconds ends within so many seconds unless renewed; 0: whenever or never
+ * @param poolId the id of a pool or pool group; null for all pools
+ * @param gateway the id of a BNG; empty for any
+ * @param circuit a circuit id; empty for any
+ * @param withinSeconds matches leases that expire within this time unless renewed; 0 for any expiry, or none
  */
 public record AllocationFilter(@Nullable String poolId, String gateway, String circuit, long withinSeconds) {
     private static final long WITHIN_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_660);
 
-    /** Throws a {@code ProblemException} that names the field. */
+    /** Validates the criteria. Throws a {@code ProblemException} that names the invalid field. */
     public static AllocationFilter of(String poolId, String gateway, String circuit, long withinSeconds) {
         if (withinSeconds < 0 || withinSeconds > WITHIN_SECONDS_MAX) {
             throw Problem.field(
                             "expiring_within_seconds",
-                            "%d is not between 0 and %d, ten years",
+                            "%d is not between 0 and %d (ten years).",
                             withinSeconds,
                             WITHIN_SECONDS_MAX)
                     .exception();
@@ -33,7 +33,7 @@ public record AllocationFilter(@Nullable String poolId, String gateway, String c
         return new AllocationFilter(pool, gateway, circuit, withinSeconds);
     }
 
-    /** What has ended by the clock already, but not in the log, ends soon too. */
+    /** A lease that is past its expiry time, but that the log has not expired yet, counts as expiring. */
     boolean wants(AllocationRow row, long nowMillis) {
         boolean soon = withinSeconds == 0
                 || (row.expiresAtMillis() != 0
@@ -43,12 +43,14 @@ public record AllocationFilter(@Nullable String poolId, String gateway, String c
                 && (circuit.isEmpty() || circuit.equals(row.attachment().circuit()));
     }
 
-    /** Only rows with a gateway or circuit can fit. */
+    /** Returns whether only rows with a BNG or circuit can match. */
     boolean wantsAttached() {
         return !gateway.isEmpty() || !circuit.isEmpty();
     }
 
-    /** The same for the same filter on every node: a page token of another is refused. */
+    /**
+     * Returns a hash that is equal on every node. Page tokens carry it, so that they work only with their own filter.
+     */
     int fingerprint() {
         return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, withinSeconds);
     }

@@ -14,13 +14,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list that is read to its end: each pool from one snapshot of its segment, which is let go after a minute, for
- * snapshots hold back the store's compaction. Whoever is slower goes on at the same place in a later one. Holds one page
- * and no more. Thread-safe, but one page at a time.
+ * Streams a complete listing, one page at a time.
+ *
+ * <p>Each pool is read from one snapshot of its segment. A snapshot blocks compaction, so the stream releases it after
+ * a minute; a slower consumer continues at the same place in a new snapshot. Thread-safe, but the caller must request
+ * one page at a time.
  */
 public final class AllocationStream implements AutoCloseable {
     static final long HOLD_SECONDS = 60;
-    /** About 100 KB of a message. */
+    /** A page of this size makes a message of about 100 KB. */
     private static final int PAGE = 500;
 
     private final Queries queries;
@@ -34,7 +36,7 @@ public final class AllocationStream implements AutoCloseable {
     private @Nullable Held held;
     private boolean over;
 
-    /** A snapshot for the rows of one pool. */
+    /** The snapshot from which one pool is read, with the positions taken just before it. */
     private record Held(int instance, StoreSnapshot rows, Map<Integer, ReadPosition> asOf) {}
 
     AllocationStream(
@@ -53,12 +55,12 @@ public final class AllocationStream implements AutoCloseable {
         this.nowMillis = queries.nowMillis();
     }
 
-    /** How fresh the copies were when it began: what it tells is as fresh, or fresher. */
+    /** Returns the positions at the start of the stream. Every page is at least as fresh. */
     public List<ReadPosition> asOf() {
         return asOf;
     }
 
-    /** The next page; the last one has no token. Never blocks. */
+    /** Reads the next page. The last page has an empty page token. Never blocks. */
     public CompletableFuture<Listing> next() {
         try {
             return CompletableFuture.supplyAsync(this::read, queries.executor());
@@ -70,7 +72,7 @@ public final class AllocationStream implements AutoCloseable {
     private synchronized Listing read() {
         PageToken from = next;
         if (from == null || over) {
-            throw new IllegalStateException("the stream is over");
+            throw new IllegalStateException("The allocation stream is closed or has no more pages.");
         }
         List<PoolEntry> pools = queries.pools(filter, from);
         for (PoolEntry pool : pools) {
@@ -103,7 +105,7 @@ public final class AllocationStream implements AutoCloseable {
         return queries.listing(filter, page, asOf);
     }
 
-    /** Null where the segment has no rows here yet. */
+    /** Returns the pool's snapshot and opens it if needed. Returns null if the local replica has no rows yet. */
     private @Nullable Held view(PoolEntry pool) {
         Held before = held;
         if (before != null && before.instance == pool.instance()) {
@@ -129,7 +131,7 @@ public final class AllocationStream implements AutoCloseable {
         }
     }
 
-    /** Idempotent. */
+    /** Releases the snapshot and the stream's slot. Idempotent. */
     @Override
     public synchronized void close() {
         if (!over) {

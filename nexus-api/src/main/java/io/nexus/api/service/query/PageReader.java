@@ -16,15 +16,16 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads allocations that fit a filter in the order of pool instances and units. There is no index by gateway, circuit
- * or end: rows are scanned, a bounded number for each page, about a million in a second. An index by gateway would cost
- * every allocation one more row on every node, 4.6 us each, for questions that are asked some times a day. Thread-safe;
- * blocks on disk.
+ * Reads one page of the allocations that match a filter, ordered by pool instance and unit.
+ *
+ * <p>There is no index by BNG, circuit or expiry. The reader scans a bounded number of rows per page, at about a
+ * million rows per second. An index by BNG would add one row (4.6 us) to every allocation on every node, for a query
+ * that runs a few times a day. Thread-safe; blocks on disk.
  */
 final class PageReader {
-    /** Rows looked at for one page. */
+    /** The maximum number of rows to scan for one page. */
     static final int ROWS_MAX = 16_384;
-    /** Pools looked at for one page: many may be empty. */
+    /** The maximum number of pools to scan for one page. The row limit does not bound empty pools. */
     static final int POOLS_MAX = 256;
 
     private final AllocationFilter filter;
@@ -32,8 +33,8 @@ final class PageReader {
     private final IntFunction<Rows> segments;
 
     /**
-     * @param nowMillis from when on what ends soon is counted
-     * @param segments by number: their rows as they are, or of one moment
+     * @param nowMillis the reference time for the expiry filter
+     * @param segments returns the rows of a segment, either live or from a snapshot
      */
     PageReader(AllocationFilter filter, long nowMillis, IntFunction<Rows> segments) {
         this.filter = filter;
@@ -42,16 +43,16 @@ final class PageReader {
     }
 
     /**
-     * Some of what fits.
+     * One page of matching allocations.
      *
-     * @param next null: there is no more
+     * @param next null if this is the last page
      */
     record Page(List<AllocationView> holdings, @Nullable PageToken next, Set<Integer> segments) {}
 
     /**
-     * At most so many, from a place on. Fewer, though there are more, where many do not fit.
+     * Reads up to {@code max} allocations. A page that reaches a scan limit is shorter, even if more matches follow.
      *
-     * @param pools in the order of their instances
+     * @param pools ordered by instance
      */
     Page read(List<PoolEntry> pools, PageToken from, int max) {
         List<AllocationView> found = new ArrayList<>();
@@ -77,7 +78,7 @@ final class PageReader {
         return new Page(found, null, read);
     }
 
-    /** Of one pool, for one page. */
+    /** The scan of one pool for one page. */
     private final class Scan {
         private final PoolEntry pool;
         private final Rows rows;
@@ -97,10 +98,11 @@ final class PageReader {
             this.rowsMax = rowsMax;
         }
 
-        /** Null at the end of the pool. */
+        /** Scans from the unit on. Returns the start of the next page, or null at the end of the pool. */
         @Nullable
         PageToken from(long unit) {
-            CutoffsRow cutoffs = CutoffsRow.in(rows, pool.instance()); // before the rows that it is asked about
+            CutoffsRow cutoffs =
+                    CutoffsRow.in(rows, pool.instance()); // must be read before the rows that they apply to
             rows.scan(
                     RowKeys.allocationsOf(pool.instance()),
                     RowKeys.allocation(pool.instance(), unit),

@@ -6,11 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where the next page begins: a pool instance, which is one life of a pool, and a unit in it. Names a place in the order
- * of keys and no row, so it stays good whatever is allocated and released.
+ * The start of the next page. It names a position in key order rather than a row, so it stays valid across allocations
+ * and releases.
  *
- * @param instance of the pool
- * @param unit 0 to 2^32-1
+ * @param instance the pool instance, which distinguishes pools that reuse an id
+ * @param unit the index of an address or prefix in the pool, from 0 to 2^32-1
  */
 record PageToken(int instance, long unit) {
     static final PageToken START = new PageToken(0, 0);
@@ -18,22 +18,23 @@ record PageToken(int instance, long unit) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{1,8})\\.([0-9a-f]{1,8})\\.([0-9a-f]{1,8})");
     private static final int HEX = 16;
 
-    /** @param fingerprint of the filter */
+    /** Encodes the token together with the fingerprint of its filter. */
     String text(int fingerprint) {
         return Integer.toHexString(instance) + "." + Long.toHexString(unit) + "." + Integer.toHexString(fingerprint);
     }
 
-    /** @param text "": the first page */
+    /** Decodes a token and checks that it belongs to the filter. An empty text means the first page. */
     static PageToken parse(String text, int fingerprint) {
         if (text.isEmpty()) {
             return START;
         }
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
-            throw wrong("is not the token of a page");
+            throw wrong("The value is not a page token. Pass the token of the previous page.");
         }
         if (Integer.parseUnsignedInt(matcher.group(3), HEX) != fingerprint) {
-            throw wrong("is of a list with other filters");
+            throw wrong("The token belongs to a listing with other filters. Repeat those filters, or start without"
+                    + " a token.");
         }
         int instance = Integer.parseUnsignedInt(matcher.group(1), HEX);
         return new PageToken(instance, Long.parseLong(matcher.group(2), HEX));

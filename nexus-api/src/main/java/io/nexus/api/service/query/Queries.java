@@ -9,6 +9,7 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.GroupEntry;
@@ -27,13 +28,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists allocations of this node's store, page by page or as a stream. Thread-safe, never blocks: the reading is done by
- * the executor. Futures fail with {@link ProblemException}.
+ * Lists the allocations in this node's store, page by page or as a stream. Thread-safe; never blocks, because the
+ * executor does the reading. Futures fail with {@link ProblemException}.
  */
 public final class Queries {
     public static final int PAGE_DEFAULT = 100;
     public static final int PAGE_MAX = 1_000;
-    /** Streams under way at one time, or waiting for their owners: each may hold a snapshot, or a thread. */
+    /**
+     * The maximum number of streams that are open or waiting at a read barrier. Each may hold a snapshot or a thread.
+     */
     public static final int STREAMS_MAX = 8;
 
     private final ReplicaFreshness ages;
@@ -43,7 +46,11 @@ public final class Queries {
     private final Executor executor;
     private final Semaphore streams = new Semaphore(STREAMS_MAX);
 
-    /** @param executor may block; a task too many is refused with a {@link ProblemException} */
+    /**
+     * Creates the service.
+     *
+     * @param executor may block; throws a {@link ProblemException} when it is overloaded
+     */
     public Queries(
             ReplicaFreshness ages,
             PoolDirectory pools,
@@ -58,26 +65,26 @@ public final class Queries {
     }
 
     /**
-     * Some of what fits.
+     * One page of matching allocations.
      *
-     * @param next token of the next page; "": there is no more
+     * @param next the token of the next page; empty on the last page
      */
     public record Listing(List<AllocationView> holdings, String next, List<ReadPosition> asOf, String answeredBy) {}
 
     /**
-     * Which page.
+     * Selects a page.
      *
-     * @param size 0: {@value #PAGE_DEFAULT}
-     * @param token of the page before, "" for the first
+     * @param size the maximum number of allocations; 0 means {@value #PAGE_DEFAULT}
+     * @param token the token from the previous page; empty for the first page
      */
     public record Place(int size, String token) {}
 
-    /** One page, read from the rows as they are. */
+    /** Reads one page from the live rows, without a snapshot. */
     public CompletableFuture<Listing> list(
             AllocationFilter filter, Place place, Requests.Freshness freshness, long deadlineNanos) {
         try {
             if (place.size < 0 || place.size > PAGE_MAX) {
-                throw Problem.field("page_size", "%d is not between 1 and %d", place.size, PAGE_MAX)
+                throw Problem.field("page_size", "%d is not between 1 and %d.", place.size, PAGE_MAX)
                         .exception();
             }
             PageToken from = PageToken.parse(place.token, filter.fingerprint());
@@ -106,19 +113,19 @@ public final class Queries {
     }
 
     /**
-     * All that fits, one page at a time as the caller asks for it. The caller closes it.
+     * Opens a stream of all matching allocations. The caller pulls its pages and must close it.
      *
-     * @param token where to begin, "" for the first; of a page or of another stream with the same filter
-     * @param freshness when it begins
+     * @param token the start, from a page or stream with the same filter; empty to start at the beginning
+     * @param freshness applies to the start of the stream
      */
     public CompletableFuture<AllocationStream> stream(
             AllocationFilter filter, String token, Requests.Freshness freshness, long deadlineNanos) {
-        if (!streams.tryAcquire()) { // before owners are waited for: that may hold a thread of the caller's
+        if (!streams.tryAcquire()) { // before the read barrier, because waiting for it may hold a caller's thread
             return CompletableFuture.failedFuture(Problem.retry(
                             Reason.OVERLOADED,
                             Duration.ofSeconds(5),
-                            "this node sends %d streams of allocations already: try again, ask another node, or ask page"
-                                    + " by page",
+                            "This node is already serving %d allocation streams. Retry later, use another node, or list"
+                                    + " page by page.",
                             STREAMS_MAX)
                     .exception());
         }
@@ -133,7 +140,7 @@ public final class Queries {
 
     private AllocationStream stream(AllocationFilter filter, PageToken from, ReplicaFreshness copies) {
         Map<Integer, ReadPosition> now = copies.now();
-        List<PoolEntry> wanted = pools(filter, from); // a mistake is told before the first page
+        List<PoolEntry> wanted = pools(filter, from); // reports an invalid request before the first page
         Set<Integer> segments = wanted.stream().map(PoolEntry::segment).collect(Collectors.toSet());
         segments.add(META_SEGMENT);
         return new AllocationStream(this, copies, filter, from, ReplicaFreshness.pick(now, segments), streams::release);
@@ -146,7 +153,7 @@ public final class Queries {
         return ages.once(freshness, isKnown, () -> segments(filter), deadlineNanos);
     }
 
-    /** As in {@link io.nexus.api.service.lookup.Lookups#level}. */
+    /** Returns the segments to catch up; see {@link io.nexus.api.service.read.ConsistencyWaiter#level}. */
     private Set<Integer> segments(AllocationFilter filter) {
         String id = filter.poolId();
         if (id != null && groups.group(id) == null) {
@@ -155,7 +162,7 @@ public final class Queries {
                 return Set.of();
             }
             PoolUse use = pools.use(pool.instance());
-            boolean hasEnded = use != null && use.sealed(); // and may have been created again
+            boolean hasEnded = use != null && use.sealed(); // the pool may have been recreated in another segment
             return hasEnded ? Set.of(pool.segment(), META_SEGMENT) : Set.of(pool.segment());
         }
         Set<Integer> segments =
@@ -164,7 +171,7 @@ public final class Queries {
         return segments;
     }
 
-    /** The pools that are asked for, in the order of their instances. */
+    /** Returns the pools that the filter selects, ordered by instance. */
     List<PoolEntry> pools(AllocationFilter filter, PageToken from) {
         String id = filter.poolId();
         GroupEntry group = id == null ? null : groups.group(id);
@@ -177,10 +184,11 @@ public final class Queries {
         }
         @Nullable PoolEntry pool = pools.byId(id);
         if (pool == null) {
-            throw new Problem(Reason.NO_SUCH_POOL, "there is no pool " + id, "pool_id", null).exception();
+            throw PoolResolver.noSuchPool("pool_id", id);
         }
         if (from != PageToken.START && from.instance() != pool.instance()) {
-            throw PageToken.wrong("is of an earlier life of the pool, which was deleted and created again: begin anew");
+            throw PageToken.wrong(
+                    "The pool was deleted and recreated after this token was issued. Start the listing again.");
         }
         return List.of(pool);
     }

@@ -10,13 +10,16 @@ import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What is answered to whoever names a write that cannot be waited for. Pure. */
+/** Rejects a consistency token whose write this node cannot wait for. Stateless. */
 public final class ConsistencyTokenValidator {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private ConsistencyTokenValidator() {}
 
-    /** Fails for a segment that is not in the plan, which may be an older one than the token's. */
+    /**
+     * Throws if the token's segment is not in the topology. The error is retryable if the segment could exist, because
+     * the local topology may be older than the token.
+     */
     public static void requireSegment(@Nullable Token token, ClusterPlan plan) {
         if (token == null || plan.has(token.stream())) {
             return;
@@ -25,18 +28,21 @@ public final class ConsistencyTokenValidator {
                 ? Problem.retry(
                                 Reason.STALE_READ,
                                 RETRY_AFTER,
-                                "this node has not heard of segment %d yet: try again in a second",
+                                "This node does not know segment %d yet. Retry in a second.",
                                 token.stream())
                         .exception()
                 : Problem.field(
                                 "token",
-                                "names segment %d of %d: it is not of this cluster",
+                                "The token names segment %d of %d, so it does not belong to this cluster.",
                                 token.stream(),
                                 plan.groupCount() - 1)
                         .exception();
     }
 
-    /** The owner has everything that was acknowledged before it was asked; what it has not was never acknowledged. */
+    /**
+     * Throws unless the leader has the token's write. The leader has every write that was acknowledged before it was
+     * asked, so a write that it lacks was either lost in a recovery or never acknowledged.
+     */
     static void requireWrite(@Nullable Token token, Word word) {
         if (token == null || token.stream() != word.segment() || word.coverage() == Coverage.SATISFIED) {
             return;
@@ -47,8 +53,8 @@ public final class ConsistencyTokenValidator {
         if (word.incarnation() >= token.incarnation()) {
             throw Problem.field(
                             "token",
-                            "names write %d of segment %d, which was never made: its owner is at %d; use the tokens"
-                                    + " that this cluster gave",
+                            "The token names write %d of segment %d, but the leader has only reached write %d. Use a"
+                                    + " token that this cluster issued.",
                             token.seq(),
                             token.stream(),
                             word.seq())
@@ -57,8 +63,8 @@ public final class ConsistencyTokenValidator {
         throw Problem.retry(
                         Reason.STALE_READ,
                         RETRY_AFTER,
-                        "the token is of incarnation %d of segment %d, whose owner knows only %d; try again in a"
-                                + " second, or ask without the token",
+                        "The token belongs to incarnation %d of segment %d, but the leader only knows incarnation"
+                                + " %d. Retry in a second, or read without the token.",
                         token.incarnation(),
                         token.stream(),
                         word.incarnation())
@@ -68,8 +74,8 @@ public final class ConsistencyTokenValidator {
     static ProblemException lost(Token token) {
         return Problem.of(
                         Reason.WRITE_LOST,
-                        "segment %d was rebuilt and may have lost the write that the token names; read without the token,"
-                                + " and write again if the write is missing",
+                        "Segment %d was rebuilt and may have lost the write that the token names. Read without the"
+                                + " token, and repeat the write if it is missing.",
                         token.stream())
                 .exception();
     }

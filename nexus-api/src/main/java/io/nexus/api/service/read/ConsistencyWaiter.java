@@ -9,13 +9,15 @@ import java.util.function.Supplier;
 /** Delays a read of many rows until the local replicas meet its consistency requirement. Never blocks. */
 public interface ConsistencyWaiter {
     /**
-     * Waits until this node's copies are as fresh as is demanded, for answers that are read from many rows of them. Fails with
-     * STALE_READ too where a copy does not get there.
+     * Waits until the local replicas of the segments and of the catalogue meet the requirement. Fails with STALE_READ
+     * if a replica does not catch up in time.
      *
-     * @param segments that will be read, as far as this node knows by now. None: what is asked for is not known here, and may be
-     *     elsewhere. The catalogue has to be as fresh in any case; where it is one of them, it says which pools are read, and the
-     *     write that is named may be in one that this node has not heard of
-     * @return since when copies are level with their owners, by this node's nanoTime: those that had to be compared
+     * @param segments supplies the segments that will be read, according to the local directory; called again as the
+     *     catalogue catches up. An empty set means that this node does not know the requested pool or pool group.
+     *     Include the meta segment if the catalogue determines which pools are read, because the token's write may then
+     *     be in a pool that this node does not know yet.
+     * @return for each segment that had to be checked with its leader, the local {@link System#nanoTime} as of which
+     *     its replica has every acknowledged write
      */
     CompletableFuture<Map<Integer, Long>> level(
             ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos);

@@ -24,20 +24,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Questions for other nodes. The first ones leave at once; what comes up while {@value #CALLS_MAX} calls are under way leaves
- * together in the next. Only questions about the same segments travel together: a proof that takes long delays no others. Nor do
- * those who only want to know how far the owner is wait for those who ask about subscribers: many wait for that answer.
- * Thread-safe, never blocks; futures complete on gRPC's threads, or on the executor.
+ * Batches the reads that this node sends to leaders on other nodes.
+ *
+ * <p>There is one queue for each node and set of segments, so a slow leadership confirmation delays no other segments.
+ * Position-only reads have a queue of their own, because many lookups wait for each of them. A queue sends a read at
+ * once unless {@value #CALLS_MAX} calls are in flight; the reads that accumulate meanwhile share the next call.
+ *
+ * <p>Thread-safe; never blocks. Futures complete on gRPC threads or on the executor.
  */
 final class LeaderReadBatcher {
     private static final int CALLS_MAX = 4;
-    /** One after the other at the owner, and their answers in one message. */
+    /** The leader runs the reads of one call in sequence and returns all results in one message. */
     private static final int QUESTIONS_MAX = 64;
 
-    /** For each node and set of segments. */
+    /** The capacity of each queue. */
     private static final int WAITING_MAX = 8_192;
 
-    /** Asking again would be answered with the same. */
+    /** A retry would fail with the same status. */
     private static final Set<Status.Code> FINAL =
             EnumSet.of(Status.Code.FAILED_PRECONDITION, Status.Code.INVALID_ARGUMENT);
 
@@ -46,7 +49,9 @@ final class LeaderReadBatcher {
     private final Executor executor;
     private final Map<Addressee, Line> lines = new ConcurrentHashMap<>();
 
-    /** @param executor goes on with whoever got no answer in time */
+    /**
+     * @param executor runs the continuations of reads that time out
+     */
     LeaderReadBatcher(Peers peers, Supplier<String> clusterId, Executor executor) {
         this.peers = peers;
         this.clusterId = clusterId;
@@ -54,11 +59,11 @@ final class LeaderReadBatcher {
     }
 
     /**
-     * What became of a question.
+     * The outcome of one read.
      *
-     * @param reply null: none came
-     * @param why none came
-     * @param isFinal none will come, however often one asks
+     * @param reply null if the read failed
+     * @param why the cause of the failure, as a clause for an error message
+     * @param isFinal whether a retry would fail in the same way
      */
     record Heard(@Nullable OwnerReply reply, String why, boolean isFinal) {
         private static Heard nothing(String why) {
@@ -66,7 +71,7 @@ final class LeaderReadBatcher {
         }
     }
 
-    /** @param nanos after which the question is given up */
+    /** Sends or queues a read. The future never fails: it completes with a failure result after the timeout. */
     CompletableFuture<Heard> ask(String node, OwnerQuestion question, long nanos) {
         Waiting asked = new Waiting(question, System.nanoTime() + nanos, new CompletableFuture<>());
         boolean isOfPosition =
@@ -77,7 +82,7 @@ final class LeaderReadBatcher {
         Heard late = Heard.nothing("node " + node + " did not answer in time");
         return asked.heard
                 .completeOnTimeout(late, nanos, TimeUnit.NANOSECONDS)
-                .thenCompose(heard -> heard == late // on the one thread that all timeouts of the process share
+                .thenCompose(heard -> heard == late // leave the timer thread that the whole JVM shares
                         ? CompletableFuture.supplyAsync(() -> late, executor)
                         : CompletableFuture.completedFuture(heard));
     }
@@ -86,7 +91,7 @@ final class LeaderReadBatcher {
 
     private record Waiting(OwnerQuestion question, long untilNanos, CompletableFuture<Heard> heard) {}
 
-    /** Changed only while the map holds on to it. */
+    /** The reads for one destination. Modified only inside the map's compute methods, which serialise access. */
     private static final class Line {
         private final Queue<Waiting> waiting = new ArrayDeque<>();
         private int calls;
@@ -95,12 +100,12 @@ final class LeaderReadBatcher {
             if (waiting.size() < WAITING_MAX) {
                 waiting.add(question);
             } else {
-                question.heard.complete(Heard.nothing("too much is asked of its owner"));
+                question.heard.complete(Heard.nothing("too many reads are waiting for the leader"));
             }
             return this;
         }
 
-        /** Moves what leaves now; nobody waits any more for the questions that are left out. */
+        /** Moves the next batch into the list if a call may start. Drops reads that have already timed out. */
         private void next(List<Waiting> leaving) {
             while (calls < CALLS_MAX && leaving.size() < QUESTIONS_MAX && !waiting.isEmpty()) {
                 Waiting question = waiting.remove();
@@ -170,13 +175,13 @@ final class LeaderReadBatcher {
             ended(Heard.nothing("node " + addressee.node + " did not answer"));
         }
 
-        /** @param otherwise for questions without a reply */
+        /** Starts the next call and completes the reads of this one; a read without a reply gets {@code failure}. */
         private void ended(Heard otherwise) {
             lines.computeIfPresent(addressee, (key, line) -> {
                 line.calls--;
                 return line;
             });
-            call(addressee); // before callers take this thread
+            call(addressee); // first, because the continuations below run on this thread
             for (int i = 0; i < questions.size(); i++) {
                 questions.get(i).heard.complete(i < replies.size() ? heard(replies.get(i)) : otherwise);
             }
@@ -186,7 +191,7 @@ final class LeaderReadBatcher {
             String refusal = reply.getRefusal();
             return refusal.isEmpty()
                     ? new Heard(reply, "", false)
-                    : new Heard(null, "node " + addressee.node + " refuses the question: " + refusal, true);
+                    : new Heard(null, "node " + addressee.node + " rejected the read: " + refusal, true);
         }
     }
 }

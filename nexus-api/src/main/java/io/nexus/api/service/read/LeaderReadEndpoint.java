@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers other nodes for the segments that this node leads, each after proving it: see {@link LinearizableReader}. For
- * the others it says so, with the leader it knows. Never blocks the event loop.
+ * Serves other nodes' reads of the segments that this node leads, through {@link LinearizableReader}. For any other
+ * segment it returns an unconfirmed result with a leader hint. Never blocks the event loop.
  */
 public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServiceImplBase {
     private final LinearizableReader reader;
@@ -32,7 +32,9 @@ public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServ
     private final Supplier<String> clusterId;
 
     /**
-     * @param clusterId whoever names another cluster is refused
+     * Creates the endpoint.
+     *
+     * @param clusterId requests that carry another cluster id are rejected
      * @param executor may block on disk
      */
     public LeaderReadEndpoint(
@@ -50,7 +52,7 @@ public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServ
     @Override
     public void ownerLookups(OwnerLookupsRequest request, StreamObserver<OwnerLookupsReply> responses) {
         if (!clusterId.get().equals(request.getClusterId())) {
-            fail(responses, Status.FAILED_PRECONDITION.withDescription("this node belongs to another cluster"));
+            fail(responses, Status.FAILED_PRECONDITION.withDescription("This node belongs to another cluster."));
             return;
         }
         List<OwnerReply.Builder> replies = new ArrayList<>(request.getQuestionsCount());

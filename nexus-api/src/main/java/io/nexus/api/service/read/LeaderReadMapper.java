@@ -12,7 +12,7 @@ import io.nexus.statemachine.model.Prefix;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Between the messages of the owner's reads and values. Stateless. */
+/** Converts leader reads to and from their peer protocol messages. Stateless. */
 final class LeaderReadMapper {
     private LeaderReadMapper() {}
 
@@ -36,7 +36,11 @@ final class LeaderReadMapper {
         }
     }
 
-    /** @throws IllegalArgumentException if it asks for what is no address */
+    /**
+     * Decodes a query.
+     *
+     * @throws IllegalArgumentException if its address is malformed
+     */
     static LookupQuery inquiry(OwnerQuestion request) {
         return subject(request).reflecting(Token.decode(request.getToken()).orElse(null));
     }
@@ -92,7 +96,7 @@ final class LeaderReadMapper {
         return switch (address.size()) {
             case 4 -> new Prefix(Family.IPV4, 0, bytes.getInt() & 0xffff_ffffL, length);
             case 16 -> new Prefix(Family.IPV6, bytes.getLong(), bytes.getLong(), length);
-            default -> throw new IllegalArgumentException("an address of " + address.size() + " bytes");
+            default -> throw new IllegalArgumentException("an address must have 4 or 16 bytes, not " + address.size());
         };
     }
 }

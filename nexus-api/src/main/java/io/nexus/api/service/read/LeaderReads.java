@@ -25,20 +25,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the owners of segments, all at once. While a segment has no owner that answers, as between the death of one and the
- * election of the next, it is asked for again every {@value #PAUSE_MILLIS} ms, for four seconds at most and within the
- * caller's deadline. Never blocks.
+ * Sends a query to the leaders of several segments in parallel; the leader may be this node.
+ *
+ * <p>If a segment has no responsive leader, for example during an election, the query is retried every
+ * {@value #PAUSE_MILLIS} ms, for at most four seconds and within the caller's deadline. Thread-safe; never blocks.
  */
 final class LeaderReads {
     private static final int PAUSE_MILLIS = 150;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
     private static final long CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1_200);
-    /** So much earlier than the caller gives up, it hears why. */
+    /** Retries end this long before the caller's deadline, so that the caller still receives the reason. */
     private static final long SPARE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final int ATTEMPTS_MAX = 30;
-    /** Pauses at one time; whoever comes beyond fails at once. */
+    /** The maximum number of retries that wait at once. A read beyond that fails immediately. */
     private static final int PAUSES_MAX = 1_024;
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -50,7 +51,9 @@ final class LeaderReads {
     private final Executor executor;
     private final AtomicInteger pauses = new AtomicInteger();
 
-    /** @param executor goes on after a pause; where it refuses to, the question fails with its refusal */
+    /**
+     * @param executor runs the retries; if it rejects one, the read fails with that exception
+     */
     LeaderReads(
             Peers peers, RaftGroupView groups, LinearizableReader self, Supplier<String> clusterId, Executor executor) {
         this.peers = peers;
@@ -60,22 +63,26 @@ final class LeaderReads {
         this.executor = executor;
     }
 
-    /** @param otherwise the reason to fail with */
+    /**
+     * @param otherwise the reason to fail with if a leader is unreachable
+     */
     record Question(LookupQuery inquiry, Reason otherwise, long deadlineNanos) {}
 
-    /** One confirmed word for each segment, or a failure with the reason that the caller gave. */
+    /** Returns one confirmed result for each segment, or fails with the request's failure reason. */
     CompletableFuture<List<Word>> ask(Question question, Set<Integer> segments) {
         return new Asking(question, false).askOwners(segments, 1);
     }
 
-    /** The same, without those segments whose owner cannot be asked. */
+    /** Like {@link #ask}, but omits the segments whose leaders are unreachable. */
     CompletableFuture<List<Word>> askWhoAnswers(Question question, Set<Integer> segments) {
         return new Asking(question, true).askOwners(segments, 1);
     }
 
     /**
-     * @param hints who leads instead, for segments that were not confirmed
-     * @param why no word may be confirmed
+     * The response of one node.
+     *
+     * @param hints by segment, the leader that the node knows
+     * @param why the explanation for any unconfirmed result, as a clause for an error message
      */
     private record Reply(List<Word> words, Map<Integer, String> hints, String why) {
         static Reply none(Set<Integer> segments, String why) {
@@ -83,7 +90,7 @@ final class LeaderReads {
         }
     }
 
-    /** One question on its way; each segment is in one attempt at a time. */
+    /** One read in flight. Each of its segments is in only one attempt at a time. */
     private final class Asking {
         private final Question question;
         private final boolean isPartEnough;
@@ -108,10 +115,14 @@ final class LeaderReads {
                 }
             }
             CompletableFuture<List<Word>> words = askNodes(owners, true, attempt);
-            return open.isEmpty() ? words : and(words, askLater(open, "it has no owner at the moment", attempt));
+            return open.isEmpty()
+                    ? words
+                    : and(words, askLater(open, "the segment has no leader at the moment", attempt));
         }
 
-        /** @param follow whether to ask at once the node that one of these names in its place */
+        /**
+         * @param follow whether to follow a leader hint in the response without a delay
+         */
         private CompletableFuture<List<Word>> askNodes(Map<Integer, String> owners, boolean follow, int attempt) {
             Map<String, Set<Integer>> byNode = new TreeMap<>();
             owners.forEach((segment, node) ->
@@ -125,7 +136,9 @@ final class LeaderReads {
             return all;
         }
 
-        /** Asks again for what is open: another owner if one is known by now, else after a pause. */
+        /**
+         * Keeps the confirmed results and retries the others: at once if another leader is known, else after a delay.
+         */
         private CompletableFuture<List<Word>> completed(String asked, Reply reply, boolean follow, int attempt) {
             List<Word> confirmed = new ArrayList<>();
             Map<Integer, String> elsewhere = new TreeMap<>();
@@ -167,8 +180,7 @@ final class LeaderReads {
     }
 
     private CompletableFuture<Reply> askNode(Question question, String node, Set<Integer> segments) {
-        String unproven =
-                "node " + node + " could not prove that it leads it, or it was rebuilt and is not settled yet";
+        String unproven = "node " + node + " could not confirm its leadership, or the segment is still recovering";
         if (node.equals(peers.selfId())) {
             return self.read(question.inquiry, segments).thenApply(words -> new Reply(words, Map.of(), unproven));
         }
@@ -185,12 +197,12 @@ final class LeaderReads {
                     try {
                         return read(heard.reply(), question, segments, unproven);
                     } catch (RuntimeException e) {
-                        return Reply.none(segments, "what node " + node + " answered cannot be read");
+                        return Reply.none(segments, "the response of node " + node + " is malformed");
                     }
                 });
     }
 
-    /** A segment that the peer left out is one that it does not confirm. */
+    /** Decodes a reply. A segment that it omits counts as unconfirmed. */
     private static Reply read(OwnerReply reply, Question question, Set<Integer> segments, String unproven) {
         Map<Integer, Word> words = new TreeMap<>();
         Map<Integer, String> hints = new TreeMap<>();
@@ -231,8 +243,8 @@ final class LeaderReads {
         return Problem.retry(
                         question.otherwise,
                         RETRY_AFTER,
-                        "the owner of segment %d, which alone can answer this for sure, cannot be asked: %s; try again"
-                                + " in a second, or ask another node",
+                        "Only the leader of segment %d can answer this read, and it is unavailable: %s. Retry in a"
+                                + " second, or use another node.",
                         segment,
                         why)
                 .exception();

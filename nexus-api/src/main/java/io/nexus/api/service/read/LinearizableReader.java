@@ -19,29 +19,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads segments that this node leads, after proving that it still does: what it has applied then holds every write
- * that was answered before the question. Thread-safe; futures complete on the executor.
+ * Reads the segments that this node leads, after a quorum has confirmed its leadership. The applied state then includes
+ * every write that was acknowledged before the read began. Thread-safe; futures complete on the executor.
  */
 final class LinearizableReader {
     private static final Logger LOG = LoggerFactory.getLogger(LinearizableReader.class);
 
     private final StoreReader reader;
     private final RaftGroupView groups;
-    private final LeadershipCheck proof;
+    private final LeadershipCheck leadershipCheck;
     private final Executor executor;
 
-    LinearizableReader(StoreReader reader, RaftGroupView groups, LeadershipCheck proof, Executor executor) {
+    LinearizableReader(StoreReader reader, RaftGroupView groups, LeadershipCheck leadershipCheck, Executor executor) {
         this.reader = reader;
         this.groups = groups;
-        this.proof = proof;
+        this.leadershipCheck = leadershipCheck;
         this.executor = executor;
     }
 
     /**
-     * @param confirmed false: this node does not, or not provably, lead the segment, or it was rebuilt and what was not found may
-     *     come back; the rest means nothing then
-     * @param poolOpen the pool that was asked for, or one that contains the address, is open in this segment
-     * @param coverage of the write that was named, if it is one of this segment
+     * The result of a leader read of one segment.
+     *
+     * @param confirmed false if this node could not confirm that it leads the segment, or if it found nothing in a
+     *     rebuilt segment that may still regain allocations; the other fields are then meaningless
+     * @param poolOpen whether the queried pool, or a pool that contains the queried address, is open in this segment
+     * @param coverage whether the segment has the write of the query's token, if the token belongs to it
      */
     record Word(
             int segment,
@@ -56,15 +58,18 @@ final class LinearizableReader {
         }
     }
 
-    /** @param segments in which to look */
+    /** A query and the segments to run it on. */
     record Asked(LookupQuery inquiry, Set<Integer> segments) {}
 
-    /** One word for each segment. */
+    /** Returns one result for each segment. */
     CompletableFuture<List<Word>> read(LookupQuery inquiry, Set<Integer> segments) {
         return afterProof(segments, proven -> words(new Asked(inquiry, segments), proven));
     }
 
-    /** The same for several inquiries, in their order. One that cannot be read has no words, and costs the others nothing. */
+    /**
+     * Runs several reads after one leadership confirmation, and returns their results in order. A read that throws
+     * yields an empty list and does not affect the others.
+     */
     CompletableFuture<List<List<Word>>> readAll(List<Asked> all) {
         Set<Integer> segments = new TreeSet<>();
         all.forEach(asked -> segments.addAll(asked.segments));
@@ -77,12 +82,14 @@ final class LinearizableReader {
         try {
             return words(asked, proven);
         } catch (RuntimeException e) {
-            LOG.atWarn().setCause(e).log("a lookup of another node cannot be read");
+            LOG.atWarn().setCause(e).log("Failed to serve a lookup for another node");
             return List.of();
         }
     }
 
-    /** @param read hears for which segments this node may speak */
+    /**
+     * @param read receives the segments whose leadership was confirmed
+     */
     private <T> CompletableFuture<T> afterProof(Set<Integer> segments, Function<Set<Integer>, T> read) {
         Map<Integer, CompletableFuture<Boolean>> proofs = new HashMap<>();
         segments.forEach(segment -> proofs.put(segment, prove(segment)));
@@ -91,13 +98,15 @@ final class LinearizableReader {
     }
 
     private CompletableFuture<Boolean> prove(int segment) {
-        return groups.group(segment).leaderReady() ? proof.confirm(segment) : CompletableFuture.completedFuture(false);
+        return groups.group(segment).leaderReady()
+                ? leadershipCheck.confirm(segment)
+                : CompletableFuture.completedFuture(false);
     }
 
     private static Set<Integer> proven(Map<Integer, CompletableFuture<Boolean>> proofs) {
         Set<Integer> proven = new HashSet<>();
-        proofs.forEach((segment, proof) -> {
-            if (proof.join()) {
+        proofs.forEach((segment, confirmation) -> {
+            if (confirmation.join()) {
                 proven.add(segment);
             }
         });
@@ -110,11 +119,12 @@ final class LinearizableReader {
         Set<Integer> unsettled = new HashSet<>();
         Map<Integer, Position> positions = new HashMap<>();
         for (int segment : asked.segments) {
-            boolean isSettled = reader.isSettled(segment); // before the position: what came back is of then or earlier
+            boolean isSettled = reader.isSettled(
+                    segment); // before the position, so that the position covers every recovered allocation
             Position position = reader.position(segment);
             if (proven.contains(segment) && position != null) {
                 confirmed.add(segment);
-                positions.put(segment, position); // before the rows: they are of this position or later
+                positions.put(segment, position); // before the rows, so that they are at least this new
                 if (!isSettled) {
                     unsettled.add(segment);
                 }

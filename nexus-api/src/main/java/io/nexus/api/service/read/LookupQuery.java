@@ -6,12 +6,12 @@ import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is looked for: a subscriber's allocations, the allocation that contains an address, or neither.
+ * The subject of a read: a subscriber's allocations, the allocation that contains an address, or neither.
  *
- * @param anySpelling without an exact match, the other spellings of the subscriber id are looked for
- * @param poolId only of this pool; null: any
- * @param space of the address
- * @param token a write that the answer should reflect; null: none
+ * @param anySpelling whether to try the other spellings of the subscriber id if there is no exact match
+ * @param poolId restricts the query to one pool; null for all pools
+ * @param space the address space of {@code address}
+ * @param token a write that the result must include; null for none
  */
 public record LookupQuery(
         @Nullable String subscriber,
@@ -20,7 +20,7 @@ public record LookupQuery(
         @Nullable String space,
         @Nullable Prefix address,
         @Nullable Token token) {
-    /** Nothing but how far the segments are. */
+    /** Reads no rows; it only asks for the positions of the segments. */
     static final LookupQuery POSITION = new LookupQuery(null, false, null, null, null, null);
 
     public static LookupQuery bySubscriber(String subscriber, @Nullable String poolId) {
@@ -39,7 +39,7 @@ public record LookupQuery(
         return new LookupQuery(subscriber, anySpelling, poolId, space, address, write);
     }
 
-    /** Whether an allocation that another node found is one that was asked for. */
+    /** Returns whether an allocation that another node returned belongs to the queried pool. */
     boolean wants(Allocation allocation) {
         return poolId == null || poolId.equals(allocation.poolId());
     }

@@ -10,8 +10,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that read the store for lookups: bounded, with a bounded queue. A task too many fails with OVERLOADED at
- * once. A task that one of these threads itself hands over runs on it, at once: it is a part of what the thread is doing.
+ * A bounded thread pool for reads that may block on disk. When its queue is full, {@link #execute} throws OVERLOADED.
+ *
+ * <p>A task submitted from one of the pool's own threads runs inline, because it continues that thread's current work.
  * Thread-safe.
  */
 public final class LookupThreads implements Executor, AutoCloseable {
@@ -25,7 +26,7 @@ public final class LookupThreads implements Executor, AutoCloseable {
     @SuppressWarnings("ThreadLocalUsage") // each pool must recognise its own threads
     private final ThreadLocal<Boolean> isPoolThread = ThreadLocal.withInitial(() -> false);
 
-    /** @param threads at least 1 */
+    /** Creates a pool of at most {@code threads} threads, which must be at least 1. */
     public LookupThreads(int threads) {
         Threads factory = Threads.daemons("lookup");
         pool = factory.fixedPool(threads, new LinkedBlockingQueue<>(QUEUE_MAX));
@@ -38,8 +39,7 @@ public final class LookupThreads implements Executor, AutoCloseable {
             throw Problem.retry(
                             Reason.OVERLOADED,
                             Duration.ofSeconds(1),
-                            "this node has more lookups to answer than it can: try again in a second, or ask"
-                                    + " another node")
+                            "This node has too many lookups in flight. Retry in a second, or use another node.")
                     .exception();
         });
         pool.allowCoreThreadTimeOut(true);
@@ -54,7 +54,7 @@ public final class LookupThreads implements Executor, AutoCloseable {
         }
     }
 
-    /** Finishes what is queued, for at most five seconds. */
+    /** Waits up to five seconds for the queued tasks, and then interrupts the threads. */
     @Override
     public void close() {
         pool.shutdown();

@@ -126,8 +126,8 @@ final class ReadBarrier {
                                         throw Problem.retry(
                                                         Reason.STALE_READ,
                                                         RETRY_AFTER,
-                                                        "this node's catalogue is behind, and there may be a pool that it does not know:"
-                                                                + " try again, or ask another node")
+                                                        "This node's catalogue is behind its leader, so it may not know every pool."
+                                                                + " Retry, or use another node.")
                                                 .exception();
                                     }
                                     return results;
@@ -271,8 +271,8 @@ final class ReadBarrier {
             return Problem.retry(
                             Reason.STALE_READ,
                             RETRY_AFTER,
-                            "this node's copy of segment %d is behind its owner, or is being replaced: try again in a"
-                                    + " second, or ask another node",
+                            "This node's replica of segment %d is behind its leader or is being replaced."
+                                    + " Retry in a second, or use another node.",
                             segment)
                     .exception();
         }

@@ -14,26 +14,31 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings copies as far as their owners for many lookups at once. The first one has the owners asked; who comes meanwhile
- * shares the next question, which leaves when that is answered. Thread-safe, never blocks.
+ * Shares read barriers among concurrent lookups.
+ *
+ * <p>Each set of segments has at most one barrier round in flight. A lookup cannot join that round, because the leaders
+ * may have responded before the lookup began; it joins the next one. Thread-safe; never blocks.
  */
 final class ReadBarrierBatcher {
     private static final int GATHER_MILLIS = 2;
 
     private final Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> owners;
-    /** A line for each set of segments: one whose owner is slow to answer holds up no others. */
+    /** One queue for each set of segments, so that a slow leader delays no other set. */
     private final ConcurrentMap<Set<Integer>, Line> lines = new ConcurrentHashMap<>();
 
-    /** @param owners asks them, and is never late: since when which of the segments are level */
+    /**
+     * @param owners runs one barrier round, and must enforce its own timeout
+     */
     ReadBarrierBatcher(Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> owners) {
         this.owners = owners;
     }
 
     /**
-     * Those of the segments that are level with their owners, each since a moment after this call, by this node's
-     * {@link System#nanoTime}.
+     * Joins the next round. The result maps each segment that caught up to the local {@link System#nanoTime} as of
+     * which it is current; that time is later than this call.
      *
-     * @param segments those of a pool, or all: there is a line for each set that was ever asked for
+     * @param segments the segment of one pool, or all segments. The queue of a set is never removed, so callers must
+     *     not pass arbitrary sets.
      */
     CompletableFuture<Map<Integer, Long>> of(Set<Integer> segments) {
         return lines.computeIfAbsent(segments, Line::new).join();
@@ -43,12 +48,12 @@ final class ReadBarrierBatcher {
         private final Set<Integer> segments;
         private boolean asking;
         /**
-         * Who came since the owners were asked. Each has a future of his own: where the executor runs what he does next at
-         * once, one for all would call the next from within the one before.
+         * The lookups that wait for the next round. Each has its own future: with an executor that runs tasks inline, a
+         * shared future would nest each continuation inside the previous one.
          */
         private List<CompletableFuture<Map<Integer, Long>>> waiting = new ArrayList<>();
 
-        /** How many shared the last question. */
+        /** The size of the previous round. */
         private int usual = 1;
 
         private Line(Set<Integer> segments) {
@@ -72,7 +77,7 @@ final class ReadBarrierBatcher {
             return mine;
         }
 
-        /** Who was just answered asks again within moments, and would miss a question that leaves at once. */
+        /** Delays the round briefly. Clients that were just answered soon send their next lookup and would miss it. */
         private void gather(List<CompletableFuture<Map<Integer, Long>>> gathering) {
             CompletableFuture<Void> unused = new CompletableFuture<Void>()
                     .completeOnTimeout(null, GATHER_MILLIS, TimeUnit.MILLISECONDS)
@@ -80,9 +85,9 @@ final class ReadBarrierBatcher {
         }
 
         /**
-         * Asks the owners if nobody does, once as many wait as came along last time.
+         * Starts a round if none is in flight and as many lookups wait as in the previous round.
          *
-         * @param due those who wait no longer, however few they are
+         * @param due a batch whose linger time has expired and that starts at any size; null if there is none
          */
         private void leave(@Nullable List<CompletableFuture<Map<Integer, Long>>> due) {
             List<CompletableFuture<Map<Integer, Long>>> leaving;

@@ -6,9 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * @param stalenessMillis what was read is at most this old now that it is answered; -1: not known since this node
- *     started, or because the copy here is not to be trusted
- * @param records position of the records, which lie in no segment; null: it is a segment's row
+ * The position and staleness of one segment, or of the records, at the time of a read. Responses report it as
+ * {@code as_of}.
+ *
+ * @param stalenessMillis an upper bound on the age of the data when the response was built; -1 if this node has had no
+ *     bound since it started, or if its replica is not intact
+ * @param records the position of the records, which belong to no segment; null for a segment
  */
 public record ReadPosition(
         int segment,
@@ -21,18 +24,18 @@ public record ReadPosition(
         this(segment, incarnation, seq, stalenessMillis, role, null);
     }
 
-    /** Of this node's records. To be asked before they are read. */
+    /** Returns the position of this node's records. Call it before reading them. */
     public static ReadPosition of(Records records) {
         RecordAge age = records.age();
         return new ReadPosition(0, 0, 0, age.stalenessMillis(), ReplicaRole.REPLICA, age.position());
     }
 
-    /** {@code segment.incarnation.seq}, or that of the records. */
+    /** Returns {@code segment.incarnation.seq}, or the position of the records. */
     public String position() {
         return records == null ? segment + "." + incarnation + "." + seq : records;
     }
 
-    /** Of what was read from all of them: at most this old, in milliseconds; -1: not known. */
+    /** Returns the largest staleness, or -1 if any is unknown. */
     public static long stalenessMillis(List<ReadPosition> all) {
         long worst = 0;
         for (ReadPosition part : all) {
@@ -44,7 +47,7 @@ public record ReadPosition(
         return worst;
     }
 
-    /** The positions of all of them, separated by spaces. */
+    /** Returns all positions, separated by spaces. */
     public static String position(List<ReadPosition> all) {
         if (all.size() == 1) {
             return all.get(0).position();

@@ -9,9 +9,10 @@ import io.nexus.statemachine.storage.NodeStore;
 import java.util.function.IntPredicate;
 
 /**
- * Where the answers come from. {@code waiters} and {@code directory} must hear of every step.
+ * The node components that reads depend on. {@code directory} and {@code waiters} must receive every change set.
  *
- * @param intact false for a segment whose copy here is suspect or being replaced: the owner is asked for it
+ * @param intact returns false for a segment whose local replica is suspected to be corrupt or is being replaced; reads
+ *     of that segment go to its leader
  */
 public record ReadSources(
         NodeStore store,

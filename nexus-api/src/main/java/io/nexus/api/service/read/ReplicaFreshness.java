@@ -25,10 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How far this node's copies of the segments are and how old at most, for answers that are read from many rows.
- * Thread-safe, never blocks.
+ * Reports the position and staleness of the local replicas for reads of many rows, such as listings. A reader first
+ * calls {@link #once}, and takes the positions from the instance that it returns. Thread-safe; never blocks.
  *
- * @param level since when copies are known to have everything that their owners had, by this node's nanoTime
+ * @param level by segment, the local {@link System#nanoTime} as of which a read barrier found the replica to have every
+ *     acknowledged write
  */
 public record ReplicaFreshness(
         NodeStore store,
@@ -37,26 +38,26 @@ public record ReplicaFreshness(
         ConsistencyWaiter waiter,
         Map<Integer, Long> level) {
 
-    /** Pools, ISPs and segments are made seldom, a few times in a cluster's life. */
+    /** The bound is generous, because pools, ISPs and segments are rarely created. */
     private static final long CATALOGUE_AGE_MILLIS = 3_000;
 
-    /** As old as the heartbeats say. */
+    /** Creates an instance that knows the staleness from heartbeats only. */
     public ReplicaFreshness(NodeStore store, ClusterView cluster, RaftGroupView groups, ConsistencyWaiter waiter) {
         this(store, cluster, groups, waiter, Map.of());
     }
 
     /**
-     * The same copies once they are as fresh as a caller wants them.
+     * Waits until the replicas are as fresh as requested, and returns an instance that reports the improved staleness.
      *
-     * @param isKnown false: a pool or a group is named that this node does not know
-     * @param segments as in {@link ConsistencyWaiter#level}; not asked for where the copies will do as they are
+     * @param isKnown false if the request names a pool or pool group that this node does not know
+     * @param segments see {@link ConsistencyWaiter#level}; not called if no wait is needed
      */
     public CompletableFuture<ReplicaFreshness> once(
             Requests.Freshness freshness, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
         return guarded(() -> once(RequestValidator.consistency(freshness), isKnown, segments, deadlineNanos));
     }
 
-    /** The same for what is in the catalogue alone: a write elsewhere is of no consequence there. */
+    /** Waits for the catalogue only. A consistency token of another segment is validated but not awaited. */
     public CompletableFuture<ReplicaFreshness> catalogueOnce(Requests.Freshness freshness, long deadlineNanos) {
         return guarded(() -> {
             ReadConsistency demand = RequestValidator.consistency(freshness);
@@ -73,30 +74,29 @@ public record ReplicaFreshness(
                         .thenApply(since -> new ReplicaFreshness(store, cluster, groups, waiter, since));
     }
 
-    /** There may be something in the catalogue that this node has not heard of. */
+    /** Returns whether the local catalogue is stale enough that it may lack an entry. */
     public static boolean isCatalogueOld(ClusterView cluster) {
         long age = cluster.stalenessMillis(META_SEGMENT);
         return age < 0 || age > CATALOGUE_AGE_MILLIS;
     }
 
-    /** To be called before a final answer that rests on something not being there: another node may know it. */
+    /** Throws STALE_READ if the local catalogue is stale. Call it before reporting that an entry does not exist. */
     public void requireRecentCatalogue() {
         if (isCatalogueOld(cluster)) {
             throw Problem.retry(
                             Reason.STALE_READ,
                             Duration.ofSeconds(1),
-                            "this node has not heard of the catalogue's owner lately, and there may be a pool or an ISP that it"
-                                    + " does not know: try again, or ask another node")
+                            "This node has had no recent contact with the catalogue's leader, so it may not know every"
+                                    + " pool or ISP. Retry, or use another node.")
                     .exception();
         }
     }
 
-    /** This node's id. */
     public String selfId() {
         return cluster.selfId();
     }
 
-    /** Of all segments, to be asked before anything is read: what is read is at least of then. */
+    /** Returns the positions of all segments. Call it before reading rows, so that they are at least as new. */
     public Map<Integer, ReadPosition> now() {
         Map<Integer, ReadPosition> all = new TreeMap<>();
         for (int segment = 0; segment < cluster.plan().groupCount(); segment++) {
@@ -105,7 +105,7 @@ public record ReplicaFreshness(
         return all;
     }
 
-    /** Of one segment, before it is read; 0 is the catalogue. */
+    /** Returns the position of one segment. Call it before reading its rows. */
     public ReadPosition of(int segment) {
         ReplicaRole role = ReplicaRole.of(groups.group(segment));
         long staleness = stalenessMillis(segment);
@@ -115,21 +115,21 @@ public record ReplicaFreshness(
                 : new ReadPosition(segment, position.incarnation(), position.seq(), staleness, role);
     }
 
-    /** An age that is not known stays so: the copy may have been found to be wrong since. */
+    /** An unknown staleness (-1) stays unknown despite a barrier, because the replica may have become suspect since. */
     private long stalenessMillis(int segment) {
         long heard = cluster.stalenessMillis(segment);
         Long since = level.get(segment);
         return since == null ? heard : Math.min(heard, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since) + 1);
     }
 
-    /** Those of the catalogue and of the pools' segments. */
+    /** Selects the positions of the catalogue and of the pools' segments. */
     public static List<ReadPosition> pick(Map<Integer, ReadPosition> all, Stream<PoolEntry> pools) {
         Set<Integer> segments = pools.map(PoolEntry::segment).collect(Collectors.toSet());
         segments.add(META_SEGMENT);
         return pick(all, segments);
     }
 
-    /** Those of the segments that were read. */
+    /** Selects the positions of the given segments. */
     public static List<ReadPosition> pick(Map<Integer, ReadPosition> all, Set<Integer> segments) {
         return all.values().stream()
                 .filter(row -> segments.contains(row.segment()))

@@ -3,11 +3,15 @@ package io.nexus.api.service.read;
 import io.nexus.api.raft.RaftGroupView.GroupState;
 import java.util.Locale;
 
+/** The role of the replica that served a read. The names are part of the API. */
 public enum ReplicaRole {
+    /** The leader of the segment. */
     OWNER,
+    /** A voting replica that does not lead. */
     MEMBER,
+    /** A read replica, which the feed updates. */
     FOLLOWER,
-    /** Of the records, which every node writes. */
+    /** A replica of the records, which have no leader. */
     REPLICA;
 
     private final String text = name().toLowerCase(Locale.ROOT);
@@ -16,7 +20,7 @@ public enum ReplicaRole {
         return raftGroup.leaderReady() ? OWNER : raftGroup.hosted() ? MEMBER : FOLLOWER;
     }
 
-    /** As answers say it. */
+    /** Returns the name as it appears in responses. */
     public String text() {
         return text;
     }

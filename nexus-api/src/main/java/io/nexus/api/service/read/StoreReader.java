@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads allocations out of this node's store. Thread-safe; blocks on disk, but for {@link #readCached}. */
+/** Reads allocations from this node's store. Thread-safe; may block on disk, except for {@link #readCached}. */
 public final class StoreReader {
     private final NodeStore store;
     private final PoolDirectory directory;
@@ -47,12 +47,14 @@ public final class StoreReader {
         return store.segment(segment).position();
     }
 
-    /** False while a rebuilt segment waits for allocations that other copies held: who has nothing there may have something. */
+    /** Returns false while a rebuilt segment still awaits allocations from other replicas, so a miss proves nothing. */
     boolean isSettled(int segment) {
         return RecoveryRow.isSettled(store.segment(segment));
     }
 
-    /** Those that have pools, by the catalogue's rows: the plan that others keep in memory may be a moment behind them. */
+    /**
+     * Returns all segments according to the stored catalogue, which can be slightly ahead of the in-memory topology.
+     */
     public Set<Integer> segments() {
         byte[] plan = store.segment(META_SEGMENT).get(CatalogueKeys.plan());
         return plan == null
@@ -60,15 +62,15 @@ public final class StoreReader {
                 : PlanCodec.decode(ByteBuffer.wrap(plan)).segments().boxed().collect(Collectors.toSet());
     }
 
-    /** What these segments have of it, by segment. */
+    /** Runs the query on the segments. The result has an entry only for the segments with a match. */
     public Map<Integer, List<Allocation>> read(LookupQuery inquiry, Set<Integer> segments) {
         return read(store, inquiry, segments);
     }
 
     /**
-     * The same without waiting for a disk.
+     * Like {@link #read(LookupQuery, Set)}, but uses only data that is in memory.
      *
-     * @throws NotCached where that would be needed
+     * @throws NotCached if the read would need the disk
      */
     public Map<Integer, List<Allocation>> readCached(LookupQuery inquiry, Set<Integer> segments) {
         return read(store.cached(), inquiry, segments);
@@ -90,7 +92,9 @@ public final class StoreReader {
         return space != null && address != null ? byAddress(rows, space, address, segments) : Map.of();
     }
 
-    /** Whether this segment, at this position, reflects the write; NOT_YET too if none of it was named. */
+    /**
+     * Returns whether the position includes the token's write, or NOT_YET if the query has no token for its segment.
+     */
     Coverage coverage(LookupQuery inquiry, Position position) {
         Token token = inquiry.token();
         int segment = position.stream();
@@ -100,8 +104,8 @@ public final class StoreReader {
     }
 
     /**
-     * True if the pool that was asked for, or one that contains the address, is open in this segment: then no other
-     * segment has a word to say.
+     * Returns whether the queried pool, or a pool that contains the queried address, is open in this segment. If so, no
+     * other segment can have a match.
      */
     public boolean poolOpen(LookupQuery inquiry, int segment) {
         String space = inquiry.space();
@@ -141,7 +145,7 @@ public final class StoreReader {
             }
             AllocationRow row = AllocationRow.decode(value);
             PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-            boolean wanted = row.owner().subscriber().equals(subscriber); // others may have the same hash
+            boolean wanted = row.owner().subscriber().equals(subscriber); // another subscriber may have the same hash
             if (wanted
                     && pool != null
                     && (poolId == null || poolId.equals(pool.spec().id()))) {
@@ -151,7 +155,10 @@ public final class StoreReader {
         return found;
     }
 
-    /** Each segment is asked for its own pool: one that this node has not seen end elsewhere must not hide it. */
+    /**
+     * Resolves the pool separately for each segment, so that a deleted pool in a lagging replica cannot hide its
+     * successor in another segment.
+     */
     private Map<Integer, List<Allocation>> byAddress(
             NodeRows rows, String space, Prefix address, Set<Integer> segments) {
         Map<Integer, List<Allocation>> found = new HashMap<>();
@@ -178,9 +185,11 @@ public final class StoreReader {
     }
 
     /**
-     * The row of a unit if somebody holds it, else null.
+     * Returns the row if it is a live allocation, else null. A bulk release of a BNG ends allocations before it
+     * rewrites their rows, so the pool's cutoffs must be checked while one may be in progress.
      *
-     * @param calm the mark before the row was read: as long as it stays, no gateway is being released
+     * @param calm the store's mark from before the row was read; if it is non-negative and unchanged, no bulk release
+     *     is in progress
      */
     private static byte @Nullable [] held(long calm, NodeRows rows, int segment, byte[] key, byte[] stored) {
         if (calm < 0 || rows.rareMark() != calm) {

@@ -1,4 +1,7 @@
-/** Reads with a freshness guarantee: read barriers and linearizable reads from leaders. */
+/**
+ * Reads with a consistency requirement. {@code ReadCoordinator} is the entry point; it combines the local replicas,
+ * read barriers and linearizable reads from leaders.
+ */
 @NullMarked
 package io.nexus.api.service.read;
 

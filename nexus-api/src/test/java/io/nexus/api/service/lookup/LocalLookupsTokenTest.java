@@ -48,7 +48,7 @@ class LocalLookupsTokenTest extends LookupFixture {
         Position owner = Objects.requireNonNull(a.store.segment(1).position());
         Token beyond = new Token(1, 1, owner.seq() + 5);
         assertProblem(c.lookups.bySubscriber("alice", "v4", least(beyond), soon()), Reason.INVALID_FIELD)
-                .hasMessageContaining("token: names write " + beyond.seq());
+                .hasMessageContaining("token: The token names write " + beyond.seq());
         assertProblem(a.lookups.bySubscriber("alice", "v4", least(beyond), soon()), Reason.INVALID_FIELD);
         Token before = new Token(1, 0, 3); // of an incarnation that nobody knows
         assertProblem(c.lookups.bySubscriber("alice", "v4", least(before), soon()), Reason.INVALID_FIELD);
@@ -73,7 +73,7 @@ class LocalLookupsTokenTest extends LookupFixture {
                 .hasMessageContaining("segment " + beyond + " of 2");
         ReadConsistency unheardOf = least(new Token(LookupLab.SEGMENTS + 1, 1, 1));
         assertProblem(c.lookups.bySubscriber("alice", null, unheardOf, soon()), Reason.STALE_READ)
-                .hasMessageContaining("not heard of segment 3 yet");
+                .hasMessageContaining("does not know segment 3 yet");
     }
 
     @Test

@@ -48,7 +48,7 @@ final class PastLookupsTest extends LookupFixture {
     void nobody_isNotSaid_whileTheOwnerIsOutOfReach() {
         lab.owners.remove(1);
         assertThatThrownBy(() -> told(ask(0, firstMillis, inHalfASecond())))
-                .hasMessageContaining("may be behind its owner");
+                .hasMessageContaining("may be behind its leader");
         lab.owners.put(1, "a");
         assertThat(told(ask(0, firstMillis, soon())).tenures()).isEmpty();
     }
@@ -56,7 +56,7 @@ final class PastLookupsTest extends LookupFixture {
     @Test
     void nobody_isNotSaid_byACopyThatIsKnownToBeWrong() {
         c.suspect.add(1);
-        assertThatThrownBy(() -> told(ask(0, firstMillis, soon()))).hasMessageContaining("may be behind its owner");
+        assertThatThrownBy(() -> told(ask(0, firstMillis, soon()))).hasMessageContaining("may be behind its leader");
     }
 
     @Test

@@ -103,7 +103,7 @@ final class DemandedCatalogueTest extends LookupFixture {
     void writeThatDoesNotComeHere_isNotPassedOver() {
         Freshness written = atLeast(meta.enter(ACME));
         assertProblem(isps.get("acme", written, inHalfASecond()), Reason.STALE_READ)
-                .hasMessageContaining("behind its owner");
+                .hasMessageContaining("behind its leader");
         assertProblem(groups.list(written, inHalfASecond()), Reason.STALE_READ);
         assertThat(join(isps.list(Freshness.ANY, soon())).entries()).isEmpty();
         assertThat(join(isps.get("acme", Freshness.ANY, soon())).entry()).isEqualTo(ACME);

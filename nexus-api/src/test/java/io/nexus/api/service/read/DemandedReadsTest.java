@@ -90,7 +90,7 @@ final class DemandedReadsTest extends LookupFixture {
     void writeThatDoesNotComeHere_isNotPassedOver() {
         Freshness written = atLeast(one.allocate(V4, "alice").after().token());
         assertProblem(list(OF_V4, written, inHalfASecond()), Reason.STALE_READ)
-                .hasMessageContaining("behind its owner");
+                .hasMessageContaining("behind its leader");
         a.kill();
         assertProblem(pools.list("", written, inHalfASecond()), Reason.STALE_READ);
         assertThat(join(list(OF_V4, Freshness.ANY, soon())).holdings()).isEmpty();

@@ -132,7 +132,7 @@ class OwnerCallsTest {
         for (int i = 0; i < 50; i++) {
             Heard answer = heard.get(i).get(20, TimeUnit.SECONDS);
             assertThat(answer.isFinal()).isTrue();
-            assertThat(answer.why()).endsWith("refuses the question: sub-" + i);
+            assertThat(answer.why()).endsWith("rejected the read: sub-" + i);
         }
         assertThat(heard.get(50).get(20, TimeUnit.SECONDS).reply()).isNotNull();
     }

@@ -183,7 +183,8 @@ final class AddressLifeHttpTest {
         nexus.delete("/api/v1/allocations/a");
         nexus.post("/api/v1/pools/p/reservations", "{\"ip\":\"10.0.0.5\",\"subscriber_id\":\"vip\"}");
         assertThat(explained("ip=10.0.0.2").path("state").asText()).isEqualTo("HELD");
-        assertThat(explained("ip=10.0.0.2").path("why").asText()).contains("a had it", "nobody else gets it before");
+        assertThat(explained("ip=10.0.0.2").path("why").asText())
+                .contains("last holder, a,", "no other subscriber gets it before");
         assertThat(explained("ip=10.0.0.5").path("state").asText()).isEqualTo("RESERVED");
         assertThat(explained("subscriber_id=vip").path("ip").asText()).isEqualTo("10.0.0.5");
         assertThat(explained("ip=10.0.0.1").path("state").asText()).isEqualTo("EXCLUDED");

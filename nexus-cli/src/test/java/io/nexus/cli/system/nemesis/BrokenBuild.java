@@ -31,7 +31,7 @@ record BrokenBuild(String name, String module, String source, String right, Stri
             "answers as owner without proof",
             "nexus-api",
             "io/nexus/api/service/read/LinearizableReader.java",
-            "? proof.confirm(segment)",
+            "? leadershipCheck.confirm(segment)",
             "? CompletableFuture.completedFuture(true)");
 
     /** An allocator that does not know a release again that was proposed twice, by its command's id. */
