@@ -5,8 +5,8 @@ import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.ReservationPeriod;
 import io.nexus.api.service.history.UnitView;
-import io.nexus.api.service.lookup.LookupService.Explained;
-import io.nexus.api.service.lookup.LookupService.WhoHad;
+import io.nexus.api.service.lookup.LookupService.ExplainResult;
+import io.nexus.api.service.lookup.LookupService.HistoryResponse;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.WhoHadResponse;
 import io.nexus.statemachine.command.Outcome;
@@ -19,21 +19,21 @@ public final class HistoryMapper {
 
     private HistoryMapper() {}
 
-    public static WhoHadResponse response(WhoHad history) {
+    public static WhoHadResponse response(HistoryResponse history) {
         WhoHadResponse.Builder response = WhoHadResponse.newBuilder()
                 .setTruncated(history.truncated())
                 .setAnsweredBy(history.answeredBy())
                 .setKnownFromMs(history.knownFromMillis());
-        history.tenures().forEach(entry -> response.addTenures(historyEntry(entry)));
+        history.entries().forEach(entry -> response.addTenures(historyEntry(entry)));
         history.reservations().forEach(period -> response.addReservations(reservationPeriod(period)));
         history.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
         return response.build();
     }
 
-    public static ExplainResponse response(Explained explained) {
+    public static ExplainResponse response(ExplainResult explained) {
         ExplainResponse.Builder response = ExplainResponse.newBuilder().setAnsweredBy(explained.answeredBy());
         explained.units().forEach(unit -> response.addUnits(unit(unit)));
-        explained.outlooks().forEach(prediction -> response.addOutlooks(dryRun(prediction)));
+        explained.dryRuns().forEach(prediction -> response.addOutlooks(dryRun(prediction)));
         explained.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
         return response.build();
     }
@@ -63,12 +63,12 @@ public final class HistoryMapper {
                 .setIp(source.prefix().address())
                 .setPrefixLength(source.prefix().length())
                 .setState(source.state().name())
-                .setSubscriberId(source.owner() == null ? "" : source.owner().subscriber())
+                .setSubscriberId(source.holder() == null ? "" : source.holder().subscriber())
                 .setReservedFor(
                         source.claimant() == null ? "" : source.claimant().toString())
                 .setSinceMs(source.sinceMillis())
                 .setUntilMs(source.untilMillis())
-                .setWhy(source.why())
+                .setWhy(source.explanation())
                 .build();
     }
 
@@ -90,10 +90,10 @@ public final class HistoryMapper {
                 .setSpace(source.space())
                 .setIp(source.prefix().address())
                 .setPrefixLength(source.prefix().length())
-                .setSubscriberId(source.owner().subscriber())
+                .setSubscriberId(source.holder().subscriber())
                 .setMac(MAC.formatHex(source.mac()))
-                .setDuid(DUID.formatHex(source.owner().duid()))
-                .setIaid(source.owner().iaid())
+                .setDuid(DUID.formatHex(source.holder().duid()))
+                .setIaid(source.holder().iaid())
                 .setGatewayId(source.attachment().gateway())
                 .setCircuitId(source.attachment().circuit())
                 .setAllocTypeValue(source.type().code())

@@ -70,8 +70,8 @@ public final class PoolMapper {
                 .setAllocated(view.usage().allocated())
                 .setUtilization(view.utilization())
                 .setState(view.state())
-                .setResting(view.usage().resting())
-                .setThresholdCrossed(view.usage().crossed())
+                .setResting(view.usage().onHold())
+                .setThresholdCrossed(view.usage().crossedThreshold())
                 .setForecast(forecast(view.forecast()));
         if (view.node() != null) {
             pool.setNode(view.node());
@@ -175,7 +175,7 @@ public final class PoolMapper {
         return Shrinking.newBuilder()
                 .setCidr((range == null ? view.entry().spec().staying() : range.subnet()).toString())
                 .setRange(range == null ? "" : range.staying().firstToLast())
-                .setAllocated(view.usage().leaving())
+                .setAllocated(view.usage().toVacate())
                 .setLastEndsAt(last < 0 ? -1 : (last + 999) / 1_000)
                 .build();
     }

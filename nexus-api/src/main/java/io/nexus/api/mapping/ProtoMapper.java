@@ -68,10 +68,10 @@ public final class ProtoMapper {
 
     public static LookupResponse response(Found found) {
         LookupResponse.Builder response = LookupResponse.newBuilder()
-                .setFound(!found.holdings().isEmpty())
+                .setFound(!found.allocations().isEmpty())
                 .setStalenessMs(found.stalenessMillis())
                 .setAnsweredBy(found.answeredBy());
-        found.holdings().forEach(view -> response.addAllocations(allocation(view)));
+        found.allocations().forEach(view -> response.addAllocations(allocation(view)));
         return response.addAllAsOf(POSITIONS.get(found.asOf())).build();
     }
 
@@ -122,7 +122,7 @@ public final class ProtoMapper {
                 .setSeq(asOf.seq())
                 .setStalenessMs(asOf.stalenessMillis())
                 .setRole(asOf.role().text())
-                .setRecords(asOf.records() == null ? "" : asOf.records())
+                .setRecords(asOf.recordsPosition() == null ? "" : asOf.recordsPosition())
                 .build();
     }
 }

@@ -2,7 +2,7 @@ package io.nexus.api.mapping;
 
 import io.nexus.api.service.allocation.BngReleaseService.Released;
 import io.nexus.api.service.query.AllocationFilter;
-import io.nexus.api.service.query.Queries.Listing;
+import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.v1.ListAllocationsRequest;
 import io.nexus.api.v1.ListAllocationsResponse;
 import io.nexus.api.v1.PoolRelease;
@@ -26,7 +26,7 @@ public final class QueryMapper {
         ListAllocationsResponse.Builder response = ListAllocationsResponse.newBuilder()
                 .setNextPageToken(listing.next())
                 .setAnsweredBy(listing.answeredBy());
-        listing.holdings().forEach(view -> response.addAllocations(ProtoMapper.allocation(view)));
+        listing.allocations().forEach(view -> response.addAllocations(ProtoMapper.allocation(view)));
         listing.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
         return response.build();
     }

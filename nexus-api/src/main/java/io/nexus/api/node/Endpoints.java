@@ -26,7 +26,7 @@ import io.nexus.api.service.pool.PoolShrinking;
 import io.nexus.api.service.pool.ShrinkMonitor;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.pool.UtilizationAlerts;
-import io.nexus.api.service.query.Queries;
+import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
@@ -88,7 +88,7 @@ final class Endpoints implements AutoCloseable {
 
     Endpoints(NodeBase base, StartupGate gate, Readiness readiness, String version) {
         CommandIds ids = new CommandIds();
-        CatalogueDirectory catalogueDirectory = base.pools().further();
+        CatalogueDirectory catalogueDirectory = base.pools().catalogueDirectory();
         PoolResolver poolResolver =
                 new PoolResolver(base.pools(), catalogueDirectory, gate.router(), ids, System::nanoTime);
 
@@ -148,7 +148,7 @@ final class Endpoints implements AutoCloseable {
                 new StreamEndpoint.Limits(settings.defaultDeadline(), settings.maxDeadline()),
                 base.meters());
         Keyspace keyspace = new Keyspace(subtrees(base, cluster), freshness, keyspaceThreads);
-        Queries queries = new Queries(
+        AllocationQueryService queries = new AllocationQueryService(
                 freshness,
                 base.pools(),
                 catalogueDirectory,
@@ -214,7 +214,7 @@ final class Endpoints implements AutoCloseable {
                         base.store(), base.pools(), values, base.setup().maxSegments()),
                 ClusterSubtrees.peers(cluster, InstantSource.system()),
                 ClusterSubtrees.hashring(cluster)));
-        subtrees.addAll(CatalogueSubtrees.of(base.pools().further()));
+        subtrees.addAll(CatalogueSubtrees.of(base.pools().catalogueDirectory()));
         subtrees.addAll(base.extraSubtrees());
         return subtrees;
     }

@@ -205,9 +205,9 @@ final class StartupGate {
         }
 
         @Override
-        public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
+        public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
             Components running = components;
-            return running == null ? Optional.empty() : running.lookups.atHand(subscriber, poolIds);
+            return running == null ? Optional.empty() : running.lookups.bySubscriberCached(subscriber, poolIds);
         }
 
         @Override
@@ -217,8 +217,8 @@ final class StartupGate {
         }
 
         @Override
-        public CompletableFuture<LookupResult> known(String subscriber) {
-            return whenOpen(lookups -> lookups.known(subscriber));
+        public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
+            return whenOpen(lookups -> lookups.bySubscriberLocal(subscriber));
         }
 
         @Override
@@ -233,15 +233,15 @@ final class StartupGate {
         }
 
         @Override
-        public CompletableFuture<HistoryResult> past(
+        public CompletableFuture<HistoryResult> history(
                 HistoryQuery query, ReadConsistency consistency, long deadlineNanos) {
-            return whenOpen(lookups -> lookups.past(query, consistency, deadlineNanos));
+            return whenOpen(lookups -> lookups.history(query, consistency, deadlineNanos));
         }
 
         @Override
-        public CompletableFuture<Map<Integer, Long>> level(
+        public CompletableFuture<Map<Integer, Long>> awaitConsistency(
                 ReadConsistency consistency, Supplier<Set<Integer>> segments, long deadlineNanos) {
-            return whenOpen(lookups -> lookups.level(consistency, segments, deadlineNanos));
+            return whenOpen(lookups -> lookups.awaitConsistency(consistency, segments, deadlineNanos));
         }
 
         @Override
@@ -260,12 +260,12 @@ final class StartupGate {
         }
 
         @Override
-        public void together(Runnable lookups) {
+        public void runBatch(Runnable lookups) {
             Components running = components;
             if (running == null) {
                 lookups.run(); // each lookup fails with NODE_STARTING
             } else {
-                running.lookups.together(lookups);
+                running.lookups.runBatch(lookups);
             }
         }
 

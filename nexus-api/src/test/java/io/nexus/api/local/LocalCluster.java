@@ -31,7 +31,7 @@ import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
 import io.nexus.api.service.pool.SingleReplicaPools;
-import io.nexus.api.service.query.Queries;
+import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.status.ClusterService;
@@ -102,7 +102,7 @@ public final class LocalCluster implements AutoCloseable {
     public final AtomicBoolean joined = new AtomicBoolean(true);
 
     public final Keyspace keyspace;
-    public final Queries queries;
+    public final AllocationQueryService queries;
     public final BngReleaseService gateways;
     public final Watches watches;
     public final Verifications verifications;
@@ -127,7 +127,7 @@ public final class LocalCluster implements AutoCloseable {
         catalogueDirectory.start();
         router.steps(catalogueDirectory::onStep);
         PoolResolver poolResolver =
-                new PoolResolver(directory, catalogueDirectory.further(), router, ids, nanoClock::get);
+                new PoolResolver(directory, catalogueDirectory.catalogueDirectory(), router, ids, nanoClock::get);
         allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver, new PoolGroupReader(store, directory, threads), router, ids, lookups, meters));
         ReplicaFreshness ages =
@@ -143,8 +143,9 @@ public final class LocalCluster implements AutoCloseable {
         shrinking = new PoolShrinking(poolResolver, router, ids);
         lookupService = new LookupService(lookups, poolResolver, directory, NODE);
         catalogue = new CatalogueServices(
-                new PoolGroupService(catalogueDirectory.further(), directory, ages, poolResolver, router, ids),
-                new IspService(catalogueDirectory.further(), ages, router, ids),
+                new PoolGroupService(
+                        catalogueDirectory.catalogueDirectory(), directory, ages, poolResolver, router, ids),
+                new IspService(catalogueDirectory.catalogueDirectory(), ages, router, ids),
                 ages);
         cluster = new ClusterService(
                 new ClusterService.Sources(
@@ -195,8 +196,12 @@ public final class LocalCluster implements AutoCloseable {
                         ClusterSubtrees.hashring(cluster)),
                 ages,
                 threads);
-        queries = new Queries(
-                ages, directory, catalogueDirectory.further(), () -> Instant.ofEpochMilli(clockMillis.get()), threads);
+        queries = new AllocationQueryService(
+                ages,
+                directory,
+                catalogueDirectory.catalogueDirectory(),
+                () -> Instant.ofEpochMilli(clockMillis.get()),
+                threads);
         audits.open(audit());
         verifications = new Verifications(audits);
         for (int segment = 1; segment <= SEGMENTS; segment++) {

@@ -48,7 +48,7 @@ public final class LocalDirectory implements PoolDirectory {
     }
 
     @Override
-    public AllocationRateTracker pace() {
+    public AllocationRateTracker allocationRates() {
         return pace;
     }
 
@@ -97,7 +97,7 @@ public final class LocalDirectory implements PoolDirectory {
     }
 
     @Override
-    public PoolUse use(int instance) {
+    public PoolUsage usage(int instance) {
         PoolRow pool = poolRow(instance);
         byte[] counters =
                 pool == null ? null : store.segment(pool.entry().segment()).get(RowKeys.counters(instance));
@@ -105,7 +105,7 @@ public final class LocalDirectory implements PoolDirectory {
             return null;
         }
         CountersRow row = CountersRow.decode(counters);
-        return new PoolUse(row.allocated(), row.size(), pool.sealed(), row.resting(), row.crossed(), row.leaving());
+        return new PoolUsage(row.allocated(), row.size(), pool.sealed(), row.resting(), row.crossed(), row.leaving());
     }
 
     private PoolRow poolRow(int instance) {

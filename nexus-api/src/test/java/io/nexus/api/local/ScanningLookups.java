@@ -84,12 +84,12 @@ public final class ScanningLookups implements Lookups {
     }
 
     @Override
-    public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
+    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
         return Optional.empty();
     }
 
     @Override
-    public CompletableFuture<LookupResult> known(String subscriber) {
+    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
         return answer(
                 ReadConsistency.LOCAL,
                 IntStream.empty(),
@@ -123,23 +123,23 @@ public final class ScanningLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<Map<Integer, Long>> level(
+    public CompletableFuture<Map<Integer, Long>> awaitConsistency(
             ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
         lastDemand = demand;
         return CompletableFuture.completedFuture(Map.of());
     }
 
     @Override
-    public CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
+    public CompletableFuture<HistoryResult> history(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
         lastDemand = demand;
-        HistoryReader.Past past = new HistoryReader(store)
+        HistoryReader.StoredHistory past = new HistoryReader(store)
                 .read(
                         directory.everOverlapping(question.space(), question.address()),
                         question.address(),
                         question.fromMillis(),
                         question.toMillis());
         return CompletableFuture.completedFuture(new HistoryResult(
-                past.tenures(), past.reservations(), past.truncated(), List.of(), past.knownFromMillis()));
+                past.entries(), past.reservations(), past.truncated(), List.of(), past.knownFromMillis()));
     }
 
     @Override
@@ -163,7 +163,7 @@ public final class ScanningLookups implements Lookups {
     private CompletableFuture<LookupResult> answer(
             ReadConsistency demand, IntStream concerned, List<Allocation> found) {
         lastDemand = demand;
-        boolean unsure = found.isEmpty() || demand.owner();
+        boolean unsure = found.isEmpty() || demand.linearizable();
         OptionalInt away =
                 concerned.filter(segment -> !router.hasLeader(segment)).findFirst();
         if (unsure && away.isPresent()) {
@@ -195,7 +195,7 @@ public final class ScanningLookups implements Lookups {
     }
 
     @Override
-    public void together(Runnable lookups) {
+    public void runBatch(Runnable lookups) {
         lookups.run();
     }
 }

@@ -111,7 +111,9 @@ final class RetryCasesTest {
             Awaitility.await()
                     .atMost(30, TimeUnit.SECONDS)
                     .until(() -> cluster.directory.byId("z") != null
-                            && cluster.directory.use(cluster.directory.byId("z").instance()) != null);
+                            && cluster.directory.usage(
+                                            cluster.directory.byId("z").instance())
+                                    != null);
             nexus.succeed("DeletePool", "id: 'z'");
             wire.mend();
 

@@ -68,7 +68,11 @@ final class RetryCluster implements AutoCloseable {
         CommandIds ids = new CommandIds();
         ClusterView roster = new Roster(List.of(LocalCluster.plan().nodes().get(0), admit("n1"), admit("n2")));
         PoolResolver pools = new PoolResolver(
-                cluster.directory, cluster.catalogueDirectory.further(), cluster.router, ids, cluster.nanoClock::get);
+                cluster.directory,
+                cluster.catalogueDirectory.catalogueDirectory(),
+                cluster.router,
+                ids,
+                cluster.nanoClock::get);
         PoolGroupReader reader = new PoolGroupReader(cluster.store, cluster.directory, Runnable::run);
         BindableService[] services = {
             new AllocationEndpoint(cluster.allocations, cluster.lookupService),

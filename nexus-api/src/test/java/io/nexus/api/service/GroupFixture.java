@@ -81,7 +81,8 @@ public final class GroupFixture {
                         Collections.nCopies(SEGMENTS + 1, seats))));
         CommandRouter router = around.apply(log);
         CommandIds ids = new CommandIds();
-        PoolResolver poolResolver = new PoolResolver(directory, directory.further(), router, ids, System::nanoTime);
+        PoolResolver poolResolver =
+                new PoolResolver(directory, directory.catalogueDirectory(), router, ids, System::nanoTime);
         allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver,
                 new PoolGroupReader(store, directory, Runnable::run),

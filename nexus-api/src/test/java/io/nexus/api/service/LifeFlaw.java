@@ -114,16 +114,17 @@ enum LifeFlaw {
         }
 
         @Override
-        public AllocationRateTracker pace() {
-            return real.pace();
+        public AllocationRateTracker allocationRates() {
+            return real.allocationRates();
         }
 
         @Override
-        public @Nullable PoolUse use(int instance) {
-            PoolUse use = real.use(instance);
+        public @Nullable PoolUsage usage(int instance) {
+            PoolUsage use = real.usage(instance);
             return use == null || flaw != ENDED_POOLS_LOOK_OPEN
                     ? use
-                    : new PoolUse(use.allocated(), use.size(), false, use.resting(), use.crossed(), use.leaving());
+                    : new PoolUsage(
+                            use.allocated(), use.size(), false, use.onHold(), use.crossedThreshold(), use.toVacate());
         }
     }
 }

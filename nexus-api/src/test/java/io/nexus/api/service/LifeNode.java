@@ -71,7 +71,7 @@ final class LifeNode {
         PoolDirectory seen = around.apply(directory);
         reader = new StoreReader(store, seen);
         CommandIds ids = new CommandIds();
-        PoolResolver poolResolver = new PoolResolver(seen, directory.further(), router, ids, nanoClock);
+        PoolResolver poolResolver = new PoolResolver(seen, directory.catalogueDirectory(), router, ids, nanoClock);
         allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver,
                 new PoolGroupReader(store, seen, Runnable::run),

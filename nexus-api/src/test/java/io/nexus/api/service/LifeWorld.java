@@ -208,7 +208,7 @@ final class LifeWorld {
             StoreReader reader = owner(segment).reader;
             List<Has> own = owner(segment).found(LifeNode.byAddress(address), Set.of(segment));
             found.addAll(own);
-            if (own.isEmpty() && reader.poolOpen(LifeNode.byAddress(address), segment)) {
+            if (own.isEmpty() && reader.isPoolOpen(LifeNode.byAddress(address), segment)) {
                 assertThat(holders)
                         .as("the owner of segment %d says that nobody has %s", segment, address)
                         .isEmpty();

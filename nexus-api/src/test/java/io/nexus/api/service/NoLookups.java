@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /** For services of which only writes are asked that need no lookup. */
 class NoLookups implements Lookups {
     @Override
-    public void together(Runnable lookups) {
+    public void runBatch(Runnable lookups) {
         lookups.run();
     }
 
@@ -31,7 +31,7 @@ class NoLookups implements Lookups {
     }
 
     @Override
-    public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
+    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
         throw new AssertionError("not asked for");
     }
 
@@ -42,7 +42,7 @@ class NoLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<LookupResult> known(String subscriber) {
+    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
         return never();
     }
 
@@ -52,12 +52,12 @@ class NoLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
+    public CompletableFuture<HistoryResult> history(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
         return never();
     }
 
     @Override
-    public CompletableFuture<Map<Integer, Long>> level(
+    public CompletableFuture<Map<Integer, Long>> awaitConsistency(
             ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
         return never();
     }

@@ -122,7 +122,7 @@ public final class BindingSweeper implements AutoCloseable {
     private void deleteIfObsolete(int segment, byte[] key, Allocation claimed, long nowNanos) {
         ByteBuffer claimKey = ByteBuffer.wrap(key.clone());
         int group = SeatKeys.group(key);
-        if (!directory.further().isGone(group)) {
+        if (!directory.catalogueDirectory().isGroupDeleted(group)) {
             if (!hasEnded(claimed)) {
                 obsoleteSinceNanos.remove(claimKey);
                 return;

@@ -116,14 +116,14 @@ final class PoolGroupAllocator {
                             group.entry().id())
                     .exception());
         }
-        return access.reader().known(group.entry(), spec.holder()).thenCompose(this::checkHints);
+        return access.reader().holderState(group.entry(), spec.holder()).thenCompose(this::checkHints);
     }
 
     /** A pinning request first asks the home segment if the local hints point to another segment. */
-    private CompletableFuture<Granted> checkHints(PoolGroupReader.Known hints) {
-        boolean isElsewhere = hints.claimed() != null
-                || hints.held().stream().anyMatch(held -> !isInHome(held))
-                || hints.rights().stream().anyMatch(pool -> !group.isHome(pool));
+    private CompletableFuture<Granted> checkHints(PoolGroupReader.HolderState hints) {
+        boolean isElsewhere = hints.bound() != null
+                || hints.allocations().stream().anyMatch(held -> !isInHome(held))
+                || hints.reclaimablePools().stream().anyMatch(pool -> !group.isHome(pool));
         if (!isPinning || !isElsewhere) {
             return followHints(hints);
         }
@@ -132,9 +132,10 @@ final class PoolGroupAllocator {
                 this::onBinding,
                 problem -> {
                     if (problem.reason() == Reason.NO_SUCH_ALLOCATION) {
-                        return followHints(new PoolGroupReader.Known(null, hints.held(), hints.rights()));
+                        return followHints(
+                                new PoolGroupReader.HolderState(null, hints.allocations(), hints.reclaimablePools()));
                     }
-                    Allocation claimed = hints.claimed();
+                    Allocation claimed = hints.bound();
                     if (claimed == null
                             || group.pool(claimed.instance()) == null
                             || !TargetPins.maySkip(spec.idempotency(), problem)) {
@@ -153,25 +154,25 @@ final class PoolGroupAllocator {
     /**
      * Tries the local hints in order: a claim, an allocation in the home segment, one elsewhere, an address on hold.
      */
-    private CompletableFuture<Granted> followHints(PoolGroupReader.Known hints) {
-        Allocation claimed = hints.claimed();
+    private CompletableFuture<Granted> followHints(PoolGroupReader.HolderState hints) {
+        Allocation claimed = hints.bound();
         if (claimed != null && group.pool(claimed.instance()) != null) {
             return confirmClaim(claimed);
         }
-        for (Allocation held : hints.held()) {
+        for (Allocation held : hints.allocations()) {
             PoolEntry pool = group.pool(held.instance());
             if (pool != null && group.isHome(pool)) {
                 return tryPoolsFrom(pool);
             }
         }
-        for (Allocation held : hints.held()) {
+        for (Allocation held : hints.allocations()) {
             if (group.pool(held.instance()) != null) {
                 return claim(claimed == null ? null : SeatCommand.Holding.of(claimed), held);
             }
         }
         if (!triedHolds && spec.acceptsAnyAddress()) {
             triedHolds = true;
-            for (PoolEntry pool : hints.rights()) {
+            for (PoolEntry pool : hints.reclaimablePools()) {
                 if (group.pool(pool.instance()) != null && !group.isHome(pool)) {
                     return reclaimHeldAddress(pool);
                 }

@@ -123,7 +123,7 @@ final class PoolGroupCalls {
     private CompletableFuture<PoolCommands.Result> applyFromReplica(
             ResolvedGroup group, Identity holder, CallIds ids, CommandFactory factory, long deadlineNanos) {
         return access.reader()
-                .known(group.entry(), holder)
+                .holderState(group.entry(), holder)
                 .thenCompose(hints -> applyToLocalBinding(group, holder, hints, ids, factory, deadlineNanos));
     }
 
@@ -131,12 +131,12 @@ final class PoolGroupCalls {
     private CompletableFuture<PoolCommands.Result> applyToLocalBinding(
             ResolvedGroup group,
             Identity holder,
-            PoolGroupReader.Known hints,
+            PoolGroupReader.HolderState hints,
             CallIds ids,
             CommandFactory factory,
             long deadlineNanos) {
-        Allocation first = hints.claimed();
-        for (Allocation held : hints.held()) {
+        Allocation first = hints.bound();
+        for (Allocation held : hints.allocations()) {
             PoolEntry pool = group.pool(held.instance());
             first = pool != null && group.isHome(pool) ? held : first;
         }
@@ -158,7 +158,7 @@ final class PoolGroupCalls {
     private CompletableFuture<PoolCommands.Result> applyToHomeBinding(
             ResolvedGroup group,
             Identity holder,
-            PoolGroupReader.Known hints,
+            PoolGroupReader.HolderState hints,
             @Nullable Problem earlierProblem,
             CallIds ids,
             CommandFactory factory,
@@ -168,7 +168,8 @@ final class PoolGroupCalls {
                 access.readBinding(group, holder, deadlineNanos),
                 response -> {
                     Allocation binding = response.binding()
-                            .orElseGet(() -> hints.held().stream().findFirst().orElse(null));
+                            .orElseGet(() ->
+                                    hints.allocations().stream().findFirst().orElse(null));
                     return binding == null || group.pool(binding.instance()) == null
                             ? CompletableFuture.failedFuture((earlierProblem == null
                                             ? noAllocation(holder, group.entry().id())
@@ -234,8 +235,8 @@ final class PoolGroupCalls {
     private CompletableFuture<PoolCommands.Result> applyToDirectAllocation(
             ResolvedGroup group, Identity holder, CallIds ids, CommandFactory factory, long deadlineNanos) {
         return access.reader()
-                .known(group.entry(), holder)
-                .thenApply(hints -> hints.held().stream()
+                .holderState(group.entry(), holder)
+                .thenApply(hints -> hints.allocations().stream()
                         .filter(held -> group.pool(held.instance()) != null)
                         .toList())
                 .thenCompose(held -> pinFirst(group, held, ids, deadlineNanos))

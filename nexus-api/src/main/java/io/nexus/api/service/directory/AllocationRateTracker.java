@@ -21,15 +21,15 @@ import java.util.stream.Collectors;
  * per pool.
  */
 public final class AllocationRateTracker {
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
     /** The time constant of the exponential decay, so that a rate covers about the last minute. */
-    private static final double MEMORY = 60;
+    private static final double DECAY_SECONDS = 60;
     /** Pools with less than one allocation in five minutes are not reported. */
-    private static final double PER_SECOND_MIN = 1 / 300.0;
+    private static final double REPORTED_PER_SECOND_MIN = 1 / 300.0;
 
     private final LongSupplier nanoClock;
-    private final Map<Integer, Pace> paces = new ConcurrentHashMap<>();
-    private final Timeline all;
+    private final Map<Integer, DecayingCounter> counters = new ConcurrentHashMap<>();
+    private final Timeline total;
 
     /**
      * Creates a tracker.
@@ -38,76 +38,77 @@ public final class AllocationRateTracker {
      */
     public AllocationRateTracker(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
-        this.all = new Timeline(nanoClock);
+        this.total = new Timeline(nanoClock);
     }
 
     /** The allocation rate of one pool instance. */
-    public record Busy(int instance, double perSecond) {}
+    public record PoolRate(int instance, double perSecond) {}
 
-    private static final class Pace {
+    private static final class DecayingCounter {
         private long lastNanos;
         private long allocated;
-        private double begun;
+        private double weightedCount;
 
-        Pace(long nowNanos, long allocated) {
+        DecayingCounter(long nowNanos, long allocated) {
             this.lastNanos = nowNanos;
             this.allocated = allocated;
         }
 
         synchronized void add(long nowNanos, long count) {
-            begun = decayed(nowNanos) + count;
+            weightedCount = decayed(nowNanos) + count;
             lastNanos = nowNanos;
         }
 
         /** Records the pool's allocated count and returns its growth. */
-        synchronized long have(long nowNanos, long now) {
-            long more = now - allocated;
-            allocated = now;
-            add(nowNanos, more);
-            return more;
+        synchronized long update(long nowNanos, long newCount) {
+            long growth = newCount - allocated;
+            allocated = newCount;
+            add(nowNanos, growth);
+            return growth;
         }
 
-        synchronized void level(long now) {
-            allocated = now;
+        synchronized void setBaseline(long newCount) {
+            allocated = newCount;
         }
 
         synchronized double perSecond(long nowNanos) {
-            return decayed(nowNanos) / MEMORY;
+            return decayed(nowNanos) / DECAY_SECONDS;
         }
 
         private double decayed(long nowNanos) {
-            return begun * Math.exp(-Math.max(0, nowNanos - lastNanos) / NANOS / MEMORY);
+            return weightedCount * Math.exp(-Math.max(0, nowNanos - lastNanos) / NANOS_PER_SECOND / DECAY_SECONDS);
         }
     }
 
     /** Starts to track a new pool from a count of zero. Does nothing if the pool is already tracked. */
-    void opened(int instance) {
-        paces.computeIfAbsent(instance, i -> new Pace(nanoClock.getAsLong(), 0));
+    void onPoolOpened(int instance) {
+        counters.computeIfAbsent(instance, i -> new DecayingCounter(nanoClock.getAsLong(), 0));
     }
 
     /** Records the pool's allocated count. The first count of an untracked pool only sets the baseline. */
-    void allocated(int instance, long now) {
+    void onAllocatedCount(int instance, long newCount) {
         long nanos = nanoClock.getAsLong();
-        Pace pace = paces.computeIfAbsent(instance, i -> new Pace(nanos, now));
-        long more = pace.have(nanos, now);
-        if (more != 0) {
-            all.add(more);
+        DecayingCounter counter = counters.computeIfAbsent(instance, i -> new DecayingCounter(nanos, newCount));
+        long growth = counter.update(nanos, newCount);
+        if (growth != 0) {
+            total.add(growth);
         }
     }
 
     /** Sets the baseline without counting the change as new allocations. */
-    void level(int instance, long now) {
+    void setBaseline(int instance, long newCount) {
         long nanos = nanoClock.getAsLong();
-        paces.computeIfAbsent(instance, i -> new Pace(nanos, now)).level(now);
+        counters.computeIfAbsent(instance, i -> new DecayingCounter(nanos, newCount))
+                .setBaseline(newCount);
     }
 
     /** Counts the allocations that the change set ends. Moves and restored history rows do not count. */
-    void countEnds(Step step) {
-        Set<Integer> restored = restored(step);
-        for (RowChange change : step.changes()) {
+    void countEnds(Step changeSet) {
+        Set<Integer> restored = restoredPools(changeSet);
+        for (RowChange change : changeSet.changes()) {
             int instance = RowKeys.kind(change.key()) == RowKeys.HISTORY ? RowKeys.instance(change.key()) : -1;
             if (instance >= 0 && isEnd(change) && !restored.contains(instance)) {
-                ended(instance);
+                onAllocationEnded(instance);
             }
         }
     }
@@ -116,8 +117,8 @@ public final class AllocationRateTracker {
      * Returns the pools that receive backup rows in this change set, which also updates their restore progress. Such a
      * pool may already be in use.
      */
-    private static Set<Integer> restored(Step step) {
-        return step.changes().stream()
+    private static Set<Integer> restoredPools(Step changeSet) {
+        return changeSet.changes().stream()
                 .filter(change -> RowKeys.kind(change.key()) == RowKeys.RESTORATION)
                 .map(change -> RowKeys.instance(change.key()))
                 .collect(Collectors.toSet());
@@ -132,30 +133,32 @@ public final class AllocationRateTracker {
     }
 
     /** Counts one ended allocation, unless the pool is not tracked yet. */
-    void ended(int instance) {
-        Pace pace = paces.get(instance);
-        if (pace != null) {
-            pace.add(nanoClock.getAsLong(), 1);
-            all.add(1);
+    void onAllocationEnded(int instance) {
+        DecayingCounter counter = counters.get(instance);
+        if (counter != null) {
+            counter.add(nanoClock.getAsLong(), 1);
+            total.add(1);
         }
     }
 
     void forget(int instance) {
-        paces.remove(instance);
+        counters.remove(instance);
     }
 
     /** Returns the allocations per second of all pools together, for each slot of the {@link Timeline}. */
     public double[] perSecond() {
-        return all.perSecond();
+        return total.perSecond();
     }
 
     /** Returns the pools with the highest rates, in descending order. */
-    public List<Busy> busiest(int max) {
+    public List<PoolRate> busiest(int max) {
         long now = nanoClock.getAsLong();
-        return paces.entrySet().stream()
-                .map(entry -> new Busy(entry.getKey(), entry.getValue().perSecond(now)))
-                .filter(busy -> busy.perSecond() >= PER_SECOND_MIN)
-                .sorted(Comparator.comparingDouble(Busy::perSecond).reversed().thenComparingInt(Busy::instance))
+        return counters.entrySet().stream()
+                .map(entry -> new PoolRate(entry.getKey(), entry.getValue().perSecond(now)))
+                .filter(rate -> rate.perSecond() >= REPORTED_PER_SECOND_MIN)
+                .sorted(Comparator.comparingDouble(PoolRate::perSecond)
+                        .reversed()
+                        .thenComparingInt(PoolRate::instance))
                 .limit(max)
                 .toList();
     }

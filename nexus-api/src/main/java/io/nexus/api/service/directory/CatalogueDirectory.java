@@ -29,7 +29,7 @@ public final class CatalogueDirectory {
     private final Map<Integer, GroupEntry> groups = new ConcurrentHashMap<>();
     private final Map<String, GroupEntry> groupById = new ConcurrentSkipListMap<>();
     private final Map<String, IspEntry> isps = new ConcurrentSkipListMap<>();
-    private volatile int groupsSeen;
+    private volatile int highestGroupInstance;
 
     public @Nullable GroupEntry group(String id) {
         return groupById.get(id);
@@ -43,8 +43,8 @@ public final class CatalogueDirectory {
     /**
      * Returns whether the pool group instance has been deleted. An instance above the highest one seen may just be new.
      */
-    public boolean isGone(int group) {
-        return group <= groupsSeen && !groups.containsKey(group);
+    public boolean isGroupDeleted(int group) {
+        return group <= highestGroupInstance && !groups.containsKey(group);
     }
 
     public @Nullable IspEntry isp(String id) {
@@ -56,9 +56,9 @@ public final class CatalogueDirectory {
         return List.copyOf(isps.values());
     }
 
-    void learn(List<RowChange> changes) {
+    void apply(List<RowChange> changes) {
         for (RowChange change : changes) {
-            learn(change.key(), change.value());
+            apply(change.key(), change.value());
         }
     }
 
@@ -66,37 +66,37 @@ public final class CatalogueDirectory {
      * Reloads the index from the store. A concurrent reader sees every entry that exists both before and after. Blocks
      * on disk.
      */
-    void readAnew(SegmentStore meta) {
-        Set<ByteBuffer> gone = new HashSet<>();
-        groups.keySet().forEach(instance -> gone.add(ByteBuffer.wrap(CatalogueKeys.group(instance))));
-        isps.keySet().forEach(id -> gone.add(ByteBuffer.wrap(CatalogueKeys.isp(id))));
+    void reload(SegmentStore meta) {
+        Set<ByteBuffer> deletedKeys = new HashSet<>();
+        groups.keySet().forEach(instance -> deletedKeys.add(ByteBuffer.wrap(CatalogueKeys.group(instance))));
+        isps.keySet().forEach(id -> deletedKeys.add(ByteBuffer.wrap(CatalogueKeys.isp(id))));
         for (int kind : List.of(CatalogueKeys.GROUP, CatalogueKeys.ISP)) {
             meta.scan(CatalogueKeys.prefix(kind), (key, value) -> {
-                learn(key, value);
-                gone.remove(ByteBuffer.wrap(key));
+                apply(key, value);
+                deletedKeys.remove(ByteBuffer.wrap(key));
             });
         }
-        gone.forEach(key -> learn(key.array(), null));
+        deletedKeys.forEach(key -> apply(key.array(), null));
     }
 
     /**
      * Applies one row; a null value deletes it. An unreadable row is corrupt or comes from a newer version. It is
      * logged and skipped, because it need not stop the node.
      */
-    private void learn(byte[] key, byte @Nullable [] value) {
+    private void apply(byte[] key, byte @Nullable [] value) {
         try {
             if (CatalogueKeys.kind(key) == CatalogueKeys.GROUP) {
-                learnGroup(ByteBuffer.wrap(key).getInt(1), value);
+                applyGroup(ByteBuffer.wrap(key).getInt(1), value);
             } else if (CatalogueKeys.kind(key) == CatalogueKeys.ISP) {
-                learnIsp(new String(key, 1, key.length - 1, StandardCharsets.UTF_8), value);
+                applyIsp(new String(key, 1, key.length - 1, StandardCharsets.UTF_8), value);
             }
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("Cannot decode a pool group or ISP row");
         }
     }
 
-    private void learnGroup(int instance, byte @Nullable [] value) {
-        groupsSeen = Math.max(groupsSeen, instance);
+    private void applyGroup(int instance, byte @Nullable [] value) {
+        highestGroupInstance = Math.max(highestGroupInstance, instance);
         if (value == null) {
             GroupEntry before = groups.remove(instance);
             if (before != null) {
@@ -109,7 +109,7 @@ public final class CatalogueDirectory {
         }
     }
 
-    private void learnIsp(String id, byte @Nullable [] value) {
+    private void applyIsp(String id, byte @Nullable [] value) {
         if (value == null) {
             isps.remove(id);
         } else {

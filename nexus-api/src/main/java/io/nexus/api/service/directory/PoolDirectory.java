@@ -39,14 +39,14 @@ public interface PoolDirectory {
 
     /** Returns the pool's usage, or null if its segment has not opened it yet. */
     @Nullable
-    PoolUse use(int instance);
+    PoolUsage usage(int instance);
 
     /**
      * Returns whether the pool is being restored from a backup, so that its allocations are incomplete.
      *
      * @param pool null to check all pools
      */
-    default boolean isFilling(@Nullable PoolEntry pool) {
+    default boolean isRestoring(@Nullable PoolEntry pool) {
         return false;
     }
 
@@ -56,7 +56,7 @@ public interface PoolDirectory {
     }
 
     /** Returns the tracker of allocation rates. */
-    AllocationRateTracker pace();
+    AllocationRateTracker allocationRates();
 
     /**
      * The usage counters of a pool.
@@ -64,24 +64,24 @@ public interface PoolDirectory {
      * @param size the number of allocatable units, which excludes the network, broadcast, default gateway and excluded
      *     addresses
      * @param sealed whether the pool accepts no more allocations
-     * @param resting the number of unallocated units that are on hold, quarantined or declined
-     * @param crossed the highest utilization threshold that counts as crossed, in percent; 0 for none
-     * @param leaving the number of allocations outside the range to which the pool is shrinking
+     * @param onHold the number of unallocated units that are on hold, quarantined or declined
+     * @param crossedThreshold the highest utilization threshold that counts as crossed, in percent; 0 for none
+     * @param toVacate the number of allocations outside the range to which the pool is shrinking
      */
-    record PoolUse(long allocated, long size, boolean sealed, long resting, int crossed, long leaving) {
+    record PoolUsage(long allocated, long size, boolean sealed, long onHold, int crossedThreshold, long toVacate) {
         /** Creates the usage of a pool that is not shrinking. */
-        public PoolUse(long allocated, long size, boolean sealed, long resting, int crossed) {
-            this(allocated, size, sealed, resting, crossed, 0);
+        public PoolUsage(long allocated, long size, boolean sealed, long onHold, int crossedThreshold) {
+            this(allocated, size, sealed, onHold, crossedThreshold, 0);
         }
 
         /** Creates a usage with no units on hold. */
-        public PoolUse(long allocated, long size, boolean sealed) {
+        public PoolUsage(long allocated, long size, boolean sealed) {
             this(allocated, size, sealed, 0);
         }
 
         /** Creates a usage with no threshold crossed. */
-        public PoolUse(long allocated, long size, boolean sealed, long resting) {
-            this(allocated, size, sealed, resting, 0);
+        public PoolUsage(long allocated, long size, boolean sealed, long onHold) {
+            this(allocated, size, sealed, onHold, 0);
         }
 
         /**
@@ -89,7 +89,7 @@ public interface PoolDirectory {
          * excluded later.
          */
         public double utilization() {
-            return size == 0 ? 0 : (double) Math.max(0, allocated - leaving) / size;
+            return size == 0 ? 0 : (double) Math.max(0, allocated - toVacate) / size;
         }
     }
 }

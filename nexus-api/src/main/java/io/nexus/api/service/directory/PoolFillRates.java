@@ -15,9 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe; uses 56 bytes per pool.
  */
 final class PoolFillRates {
-    private static final double NANOS = 1e9;
-    private static final double HOUR = 3_600;
-    private static final double DAY = 86_400;
+    private static final double NANOS_PER_SECOND = 1e9;
+    private static final double HOUR_SECONDS = 3_600;
+    private static final double DAY_SECONDS = 86_400;
 
     private final Map<Integer, Rate> rates = new ConcurrentHashMap<>();
 
@@ -25,8 +25,8 @@ final class PoolFillRates {
         private final long sinceNanos;
         private long lastNanos;
         private long allocated;
-        private double hour;
-        private double day;
+        private double hourlySum;
+        private double dailySum;
 
         Rate(long nowNanos, long allocated) {
             this.sinceNanos = nowNanos;
@@ -34,32 +34,35 @@ final class PoolFillRates {
             this.allocated = allocated;
         }
 
-        synchronized void observe(long nowNanos, long now) {
+        synchronized void observe(long nowNanos, long newCount) {
             decay(nowNanos);
-            hour += now - allocated;
-            day += now - allocated;
-            allocated = now;
+            hourlySum += newCount - allocated;
+            dailySum += newCount - allocated;
+            allocated = newCount;
         }
 
         private void decay(long nowNanos) {
-            double seconds = Math.max(0, nowNanos - lastNanos) / NANOS;
-            hour *= Math.exp(-seconds / HOUR);
-            day *= Math.exp(-seconds / DAY);
+            double seconds = Math.max(0, nowNanos - lastNanos) / NANOS_PER_SECOND;
+            hourlySum *= Math.exp(-seconds / HOUR_SECONDS);
+            dailySum *= Math.exp(-seconds / DAY_SECONDS);
             lastNanos = Math.max(lastNanos, nowNanos);
         }
 
         synchronized PoolForecast forecast(long nowNanos, long size) {
             decay(nowNanos);
-            double observed = (nowNanos - sinceNanos) / NANOS;
-            if (observed <= 0) {
+            double observedSeconds = (nowNanos - sinceNanos) / NANOS_PER_SECOND;
+            if (observedSeconds <= 0) {
                 return PoolForecast.UNKNOWN;
             }
             return PoolForecast.of(
-                    size - allocated, hour / weight(observed, HOUR), day / weight(observed, DAY), (long) observed);
+                    size - allocated,
+                    hourlySum / weight(observedSeconds, HOUR_SECONDS),
+                    dailySum / weight(observedSeconds, DAY_SECONDS),
+                    (long) observedSeconds);
         }
 
-        private static double weight(double observed, double time) {
-            return -time * Math.expm1(-observed / time);
+        private static double weight(double observedSeconds, double timeConstantSeconds) {
+            return -timeConstantSeconds * Math.expm1(-observedSeconds / timeConstantSeconds);
         }
     }
 

@@ -16,7 +16,7 @@ public record PoolForecast(double perHourNow, double perHourDay, long observedSe
 
     private static final double SECONDS_PER_HOUR = 3_600;
     /** A pool that would take more than ten years to fill counts as not filling. */
-    private static final double SECONDS_MAX = 10 * 365.25 * 86_400;
+    private static final double HORIZON_SECONDS = 10 * 365.25 * 86_400;
 
     /** Returns whether the pool has been observed long enough. Responses omit the rates until then. */
     public boolean isKnown() {
@@ -28,14 +28,14 @@ public record PoolForecast(double perHourNow, double perHourDay, long observedSe
     }
 
     /**
-     * @param left the number of unallocated units
+     * @param freeUnits the number of unallocated units
      * @param perSecondNow the net rate over the last hour
      * @param perSecondDay the net rate over the last day
      */
-    static PoolForecast of(long left, double perSecondNow, double perSecondDay, long observedSeconds) {
+    static PoolForecast of(long freeUnits, double perSecondNow, double perSecondDay, long observedSeconds) {
         double fastest = Math.max(perSecondNow, perSecondDay);
-        double seconds = left <= 0 ? 0 : left / fastest;
-        boolean isFilling = isKnown(observedSeconds) && fastest > 0 && seconds <= SECONDS_MAX;
+        double seconds = freeUnits <= 0 ? 0 : freeUnits / fastest;
+        boolean isFilling = isKnown(observedSeconds) && fastest > 0 && seconds <= HORIZON_SECONDS;
         return new PoolForecast(
                 perSecondNow * SECONDS_PER_HOUR,
                 perSecondDay * SECONDS_PER_HOUR,

@@ -112,7 +112,7 @@ public final class PoolResolver {
 
     /** Returns whether the pool's segment is known to have applied this revision of the pool, or a later one. */
     public boolean isOpen(PoolEntry pool) {
-        PoolEntry local = pools.use(pool.instance()) == null ? null : pools.byInstance(pool.instance());
+        PoolEntry local = pools.usage(pool.instance()) == null ? null : pools.byInstance(pool.instance());
         return (local != null && local.revision() >= pool.revision())
                 || openedRevisions.getOrDefault(pool.instance(), -1) >= pool.revision();
     }

@@ -38,27 +38,27 @@ import org.slf4j.LoggerFactory;
  */
 public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorePoolDirectory.class);
-    private static final List<Byte> KINDS =
+    private static final List<Byte> POOL_ROW_KINDS =
             List.of(RowKeys.POOL, RowKeys.COUNTERS, RowKeys.CUTOFFS, RowKeys.RESTORATION);
 
     private final NodeStore store;
     private final int segments;
-    private final Object writing = new Object();
+    private final Object writeLock = new Object();
     private final Map<Integer, PoolEntry> catalogue = new ConcurrentHashMap<>();
     private final Map<String, PoolEntry> byId = new ConcurrentSkipListMap<>();
-    private final Map<Integer, Opened> opened = new ConcurrentHashMap<>();
+    private final Map<Integer, OpenedPool> opened = new ConcurrentHashMap<>();
     private final Map<Integer, CountersRow> counters = new ConcurrentHashMap<>();
-    private final Map<Integer, Long> released =
+    private final Map<Integer, Long> pendingReleases =
             new ConcurrentHashMap<>(); // ended by a bulk release of a BNG, but still in the counters
-    private final Set<Integer> filling = ConcurrentHashMap.newKeySet(); // pools that are being restored from a backup
-    private final Set<Integer> awaited =
+    private final Set<Integer> restoring = ConcurrentHashMap.newKeySet(); // pools that are being restored from a backup
+    private final Set<Integer> awaitingRestore =
             ConcurrentHashMap.newKeySet(); // restored pools that their segments have not opened yet
-    private final Map<Integer, PoolEntry> placed = new ConcurrentHashMap<>();
-    private final PoolMap map = new PoolMap();
-    private final CatalogueDirectory further = new CatalogueDirectory();
-    private final PoolFillRates rates = new PoolFillRates();
-    private final AllocationRateTracker pace = new AllocationRateTracker(System::nanoTime);
-    private volatile CrossingListener crossings = (pool, from, to, use) -> {};
+    private final Map<Integer, PoolEntry> indexed = new ConcurrentHashMap<>();
+    private final PoolAddressIndex addressIndex = new PoolAddressIndex();
+    private final CatalogueDirectory catalogueDirectory = new CatalogueDirectory();
+    private final PoolFillRates fillRates = new PoolFillRates();
+    private final AllocationRateTracker allocationRates = new AllocationRateTracker(System::nanoTime);
+    private volatile CrossingListener crossingListener = (pool, from, to, usage) -> {};
 
     /**
      * Creates an empty directory; {@link #start} loads it.
@@ -78,15 +78,15 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
          * @param from the highest crossed threshold before the change, in percent; 0 for none
          * @param to the highest crossed threshold after the change
          */
-        void crossed(PoolEntry pool, int from, int to, PoolUse use);
+        void crossed(PoolEntry pool, int from, int to, PoolUsage usage);
     }
 
     /** Sets the only listener. It does not receive earlier crossings. */
     public void onCrossing(CrossingListener listener) {
-        crossings = listener;
+        crossingListener = listener;
     }
 
-    private record Opened(PoolEntry pool, boolean sealed, long size) {}
+    private record OpenedPool(PoolEntry pool, boolean sealed, long size) {}
 
     /** Loads all segments from the store. Call it before the first change set. Blocks on disk. */
     public void start() {
@@ -96,8 +96,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     /** Returns the index of the catalogue's pool groups and ISPs. */
-    public CatalogueDirectory further() {
-        return further;
+    public CatalogueDirectory catalogueDirectory() {
+        return catalogueDirectory;
     }
 
     /* --------------- reading --------------- */
@@ -109,27 +109,27 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     @Override
     public @Nullable PoolEntry byInstance(int instance) {
-        Opened known = opened.get(instance);
-        return known != null ? known.pool : catalogue.get(instance);
+        OpenedPool openedPool = opened.get(instance);
+        return openedPool != null ? openedPool.pool : catalogue.get(instance);
     }
 
     @Override
     public @Nullable PoolEntry containing(String space, Prefix prefix) {
-        return map.newest(space, prefix, pool -> true);
+        return addressIndex.newest(space, prefix, pool -> true);
     }
 
     @Override
     public @Nullable PoolEntry openIn(int segment, String space, Prefix prefix) {
-        return map.newest(space, prefix, pool -> {
-            Opened known = opened.get(pool.instance());
-            return pool.segment() == segment && (known == null || !known.sealed);
+        return addressIndex.newest(space, prefix, pool -> {
+            OpenedPool openedPool = opened.get(pool.instance());
+            return pool.segment() == segment && (openedPool == null || !openedPool.sealed);
         });
     }
 
     @Override
     public List<PoolEntry> everOverlapping(String space, Prefix prefix) {
         return opened.values().stream()
-                .map(Opened::pool)
+                .map(OpenedPool::pool)
                 .filter(pool -> pool.spec().space().equals(space)
                         && pool.spec().everOwned().overlaps(prefix))
                 .toList();
@@ -141,127 +141,127 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
-    public @Nullable PoolUse use(int instance) {
-        Opened known = opened.get(instance);
-        if (known == null) {
+    public @Nullable PoolUsage usage(int instance) {
+        OpenedPool openedPool = opened.get(instance);
+        if (openedPool == null) {
             return null;
         }
         CountersRow row = counters.get(instance);
         return row == null
-                ? new PoolUse(0, known.size, known.sealed)
-                : new PoolUse(
-                        Math.max(0, row.allocated() - released.getOrDefault(instance, 0L)),
+                ? new PoolUsage(0, openedPool.size, openedPool.sealed)
+                : new PoolUsage(
+                        Math.max(0, row.allocated() - pendingReleases.getOrDefault(instance, 0L)),
                         row.size(),
-                        known.sealed,
+                        openedPool.sealed,
                         row.resting(),
                         row.crossed(),
                         row.leaving());
     }
 
     @Override
-    public boolean isFilling(@Nullable PoolEntry pool) {
+    public boolean isRestoring(@Nullable PoolEntry pool) {
         return pool == null
-                ? !filling.isEmpty() || !awaited.isEmpty()
-                : filling.contains(pool.instance()) || awaited.contains(pool.instance());
+                ? !restoring.isEmpty() || !awaitingRestore.isEmpty()
+                : restoring.contains(pool.instance()) || awaitingRestore.contains(pool.instance());
     }
 
     @Override
     public PoolForecast forecast(int instance) {
-        PoolUse use = use(instance);
-        return use == null ? PoolForecast.UNKNOWN : rates.forecast(instance, use.size(), System.nanoTime());
+        PoolUsage usage = usage(instance);
+        return usage == null ? PoolForecast.UNKNOWN : fillRates.forecast(instance, usage.size(), System.nanoTime());
     }
 
     @Override
-    public AllocationRateTracker pace() {
-        return pace;
+    public AllocationRateTracker allocationRates() {
+        return allocationRates;
     }
 
     /* --------------- writing --------------- */
 
     @Override
-    public void onStep(Step step) {
-        if (step.stream() == META_SEGMENT) {
-            further.learn(step.changes());
+    public void onStep(Step changeSet) {
+        if (changeSet.stream() == META_SEGMENT) {
+            catalogueDirectory.apply(changeSet.changes());
         }
-        for (RowChange change : step.changes()) {
+        for (RowChange change : changeSet.changes()) {
             byte kind = RowKeys.kind(change.key());
             if (kind == RowKeys.COUNTERS || kind == RowKeys.CUTOFFS || kind == RowKeys.RESTORATION) {
-                learn(step.stream(), change.key(), change.value()); // the common case, which needs no lock
+                apply(changeSet.stream(), change.key(), change.value()); // the common case, which needs no lock
             } else if (kind == RowKeys.POOL || kind == RowKeys.ENTRY) {
-                synchronized (writing) {
-                    learn(step.stream(), change.key(), change.value());
+                synchronized (writeLock) {
+                    apply(changeSet.stream(), change.key(), change.value());
                 }
                 if (kind == RowKeys.POOL) {
-                    pace.opened(RowKeys.instance(change.key()));
+                    allocationRates.onPoolOpened(RowKeys.instance(change.key()));
                 }
             }
         }
-        pace.countEnds(step);
+        allocationRates.countEnds(changeSet);
     }
 
     /** Replaces the segment's entries with those in the store. Blocks on disk, but reads only pool-level rows. */
     @Override
     public void onInstalled(int segment) {
         SegmentStore rows = store.segment(segment);
-        synchronized (writing) {
+        synchronized (writeLock) {
             if (segment == META_SEGMENT) {
-                further.readAnew(rows);
+                catalogueDirectory.reload(rows);
                 readCatalogue(rows);
                 return;
             }
             forget(segment);
-            for (byte kind : KINDS) {
-                rows.scan(RowKeys.allOf(kind), (key, value) -> learn(segment, key, value));
+            for (byte kind : POOL_ROW_KINDS) {
+                rows.scan(RowKeys.allOf(kind), (key, value) -> apply(segment, key, value));
             }
         }
     }
 
     /** Reloads the catalogue. A concurrent reader sees every pool that exists both before and after. */
     private void readCatalogue(SegmentStore rows) {
-        Set<Integer> gone = new HashSet<>(catalogue.keySet());
+        Set<Integer> deleted = new HashSet<>(catalogue.keySet());
         rows.scan(RowKeys.allOf(RowKeys.ENTRY), (key, value) -> {
-            learn(META_SEGMENT, key, value);
-            gone.remove(RowKeys.instance(key));
+            apply(META_SEGMENT, key, value);
+            deleted.remove(RowKeys.instance(key));
         });
-        gone.forEach(instance -> learnEntry(instance, null));
+        deleted.forEach(instance -> applyEntry(instance, null));
     }
 
     private void forget(int segment) {
-        List<PoolEntry> known = opened.values().stream()
-                .map(Opened::pool)
+        List<PoolEntry> openedPool = opened.values().stream()
+                .map(OpenedPool::pool)
                 .filter(pool -> pool.segment() == segment)
                 .toList();
-        for (PoolEntry pool : known) {
+        for (PoolEntry pool : openedPool) {
             opened.remove(pool.instance());
             counters.remove(pool.instance());
-            released.remove(pool.instance());
-            pace.forget(pool.instance());
-            filling.remove(pool.instance());
+            pendingReleases.remove(pool.instance());
+            allocationRates.forget(pool.instance());
+            restoring.remove(pool.instance());
         }
-        known.forEach(pool -> place(pool.instance()));
+        openedPool.forEach(pool -> reindex(pool.instance()));
     }
 
     /**
      * Applies one row; a null value deletes it. An unreadable row is corrupt or comes from a newer version. It is
      * logged and skipped, because it need not stop the node.
      */
-    private void learn(int stream, byte[] key, byte @Nullable [] value) {
+    private void apply(int segment, byte[] key, byte @Nullable [] value) {
         try {
             int instance = RowKeys.instance(key);
             switch (RowKeys.kind(key)) {
-                case RowKeys.ENTRY -> learnEntry(instance, value);
-                case RowKeys.POOL -> learnPool(instance, value);
-                case RowKeys.COUNTERS -> learnCounters(instance, value);
-                case RowKeys.CUTOFFS -> learnCutoffs(instance, value);
-                case RowKeys.RESTORATION -> learnRestoration(instance, value);
+                case RowKeys.ENTRY -> applyEntry(instance, value);
+                case RowKeys.POOL -> applyPool(instance, value);
+                case RowKeys.COUNTERS -> applyCounters(instance, value);
+                case RowKeys.CUTOFFS -> applyCutoffs(instance, value);
+                case RowKeys.RESTORATION -> applyRestoration(instance, value);
                 default -> throw new IllegalArgumentException("The key does not belong to a pool row.");
             }
         } catch (RuntimeException e) {
-            LOG.atError().addKeyValue("stream", stream).setCause(e).log("Cannot decode a pool row");
+            LOG.atError().addKeyValue("stream", segment).setCause(e).log("Cannot decode a pool row");
         }
     }
 
-    private void learnEntry(int instance, byte @Nullable [] value) {
+    private void applyEntry(int instance, byte @Nullable [] value) {
         if (value == null) {
             PoolEntry before = catalogue.remove(instance);
             if (before != null) {
@@ -272,72 +272,72 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             catalogue.put(instance, pool);
             byId.put(pool.spec().id(), pool);
         }
-        place(instance);
+        reindex(instance);
     }
 
-    private void learnPool(int instance, byte @Nullable [] value) {
+    private void applyPool(int instance, byte @Nullable [] value) {
         if (value == null) {
             opened.remove(instance);
         } else {
             PoolRow row = PoolRow.decode(value);
-            Opened before = opened.get(instance);
+            OpenedPool before = opened.get(instance);
             long size = before != null && before.pool.equals(row.entry())
                     ? before.size
                     : AddressPlan.of(row.entry().spec()).allocatable();
             if (before == null && row.entry().returning() && !row.sealed()) {
-                filling.add(instance); // until the restoration row that follows reports the stage
+                restoring.add(instance); // until the restoration row that follows reports the stage
             }
-            opened.put(instance, new Opened(row.entry(), row.sealed(), size));
-            boolean isOtherPart = before != null
+            opened.put(instance, new OpenedPool(row.entry(), row.sealed(), size));
+            boolean rangeChanged = before != null
                     && !before.pool
                             .spec()
                             .stayingAddresses()
                             .equals(row.entry().spec().stayingAddresses());
-            if (row.sealed() || isOtherPart) {
-                rates.forget(instance);
+            if (row.sealed() || rangeChanged) {
+                fillRates.forget(instance);
             }
         }
-        place(instance);
+        reindex(instance);
     }
 
-    private void learnCounters(int instance, byte @Nullable [] value) {
+    private void applyCounters(int instance, byte @Nullable [] value) {
         if (value == null) {
             counters.remove(instance);
-            rates.forget(instance);
-            pace.forget(instance);
+            fillRates.forget(instance);
+            allocationRates.forget(instance);
             return;
         }
         CountersRow row = CountersRow.decode(value);
         CountersRow before = counters.put(instance, row);
-        if (filling.contains(instance)) { // restored allocations are not new ones
-            rates.forget(instance);
-            pace.level(instance, row.allocated());
+        if (restoring.contains(instance)) { // restored allocations are not new ones
+            fillRates.forget(instance);
+            allocationRates.setBaseline(instance, row.allocated());
         } else {
-            rates.observe(instance, row.allocated() - row.leaving(), System.nanoTime());
-            pace.allocated(instance, row.allocated());
+            fillRates.observe(instance, row.allocated() - row.leaving(), System.nanoTime());
+            allocationRates.onAllocatedCount(instance, row.allocated());
         }
-        Opened known = opened.get(instance);
-        PoolUse use = use(instance);
-        if (before != null && before.crossed() != row.crossed() && known != null && use != null) {
-            crossings.crossed(known.pool, before.crossed(), row.crossed(), use);
+        OpenedPool openedPool = opened.get(instance);
+        PoolUsage usage = usage(instance);
+        if (before != null && before.crossed() != row.crossed() && openedPool != null && usage != null) {
+            crossingListener.crossed(openedPool.pool, before.crossed(), row.crossed(), usage);
         }
     }
 
-    private void learnCutoffs(int instance, byte @Nullable [] value) {
+    private void applyCutoffs(int instance, byte @Nullable [] value) {
         if (value == null) {
-            released.remove(instance);
+            pendingReleases.remove(instance);
         } else {
-            released.put(instance, CutoffsRow.decode(value).left());
+            pendingReleases.put(instance, CutoffsRow.decode(value).left());
         }
     }
 
-    private void learnRestoration(int instance, byte @Nullable [] value) {
-        boolean isFilling =
+    private void applyRestoration(int instance, byte @Nullable [] value) {
+        boolean isRestoring =
                 value != null && RestorationRow.decode(value).restoration().stage() == Restoration.Stage.FILLING;
-        if (isFilling) {
-            filling.add(instance);
+        if (isRestoring) {
+            restoring.add(instance);
         } else {
-            filling.remove(instance);
+            restoring.remove(instance);
         }
     }
 
@@ -345,24 +345,24 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
      * Updates the address index for one pool. The index holds the pools that are open in their segments, and the
      * catalogue's pools, which a segment may open at any moment.
      */
-    private void place(int instance) {
-        Opened known = opened.get(instance);
+    private void reindex(int instance) {
+        OpenedPool openedPool = opened.get(instance);
         PoolEntry entry = catalogue.get(instance);
-        if (known == null && entry != null && entry.returning()) {
-            awaited.add(instance);
+        if (openedPool == null && entry != null && entry.returning()) {
+            awaitingRestore.add(instance);
         } else {
-            awaited.remove(instance);
+            awaitingRestore.remove(instance);
         }
-        PoolEntry wanted = known != null && !known.sealed ? known.pool : entry;
-        PoolEntry before = wanted == null ? placed.remove(instance) : placed.put(instance, wanted);
-        if (Objects.equals(before, wanted)) {
+        PoolEntry current = openedPool != null && !openedPool.sealed ? openedPool.pool : entry;
+        PoolEntry before = current == null ? indexed.remove(instance) : indexed.put(instance, current);
+        if (Objects.equals(before, current)) {
             return;
         }
         if (before != null) {
-            map.remove(before);
+            addressIndex.remove(before);
         }
-        if (wanted != null) {
-            map.put(wanted);
+        if (current != null) {
+            addressIndex.put(current);
         }
     }
 }

@@ -20,7 +20,7 @@ public record HistoryEntry(
         String poolId,
         String space,
         Prefix prefix,
-        Identity owner,
+        Identity holder,
         byte[] mac,
         Attachment attachment,
         AllocType type,

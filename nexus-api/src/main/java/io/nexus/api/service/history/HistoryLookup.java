@@ -6,7 +6,7 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.history.HistoryReader.Past;
+import io.nexus.api.service.history.HistoryReader.StoredHistory;
 import io.nexus.api.service.read.LookupQuery;
 import io.nexus.api.service.read.ReadCoordinator;
 import io.nexus.api.service.read.ReadCoordinator.LocalRead;
@@ -49,29 +49,30 @@ public final class HistoryLookup {
         this.reader = new HistoryReader(sources.store());
     }
 
-    public CompletableFuture<HistoryResult> ask(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
-        return CompletableFuture.supplyAsync(() -> demand.strict() ? null : atHand(question), executor)
+    public CompletableFuture<HistoryResult> lookup(
+            HistoryQuery query, ReadConsistency consistency, long deadlineNanos) {
+        return CompletableFuture.supplyAsync(() -> consistency.isStrict() ? null : tryLocal(query), executor)
                 .thenCompose(found -> found != null
                         ? CompletableFuture.completedFuture(found)
                         : coordinator
                                 .readAfterBarrier(
-                                        LookupQuery.byAddress(question.space(), question.address()),
-                                        demand,
-                                        () -> concerned(question),
-                                        () -> read(question),
+                                        LookupQuery.byAddress(query.space(), query.address()),
+                                        consistency,
+                                        () -> relevantSegments(query),
+                                        () -> read(query),
                                         deadlineNanos)
-                                .thenApply(HistoryLookup::certain));
+                                .thenApply(HistoryLookup::requireConclusive));
     }
 
     /** Returns the local result, or null if a read barrier is needed. */
-    private @Nullable HistoryResult atHand(HistoryQuery question) {
-        Set<Integer> concerned = concerned(question);
-        if (ReplicaFreshness.isCatalogueOld(sources.cluster())
-                || !concerned.stream().allMatch(segment -> hasAllBefore(segment, question.toMillis()))) {
+    private @Nullable HistoryResult tryLocal(HistoryQuery query) {
+        Set<Integer> segments = relevantSegments(query);
+        if (ReplicaFreshness.isCatalogueStale(sources.cluster())
+                || !segments.stream().allMatch(segment -> hasAllBefore(segment, query.toMillis()))) {
             return null;
         }
-        LocalRead<Past> found = coordinator.readLocal(concerned, () -> read(question));
-        return found.value().tenures().isEmpty() ? null : answer(found.value(), found.positions());
+        LocalRead<StoredHistory> found = coordinator.readLocal(segments, () -> read(query));
+        return found.value().entries().isEmpty() ? null : toResult(found.value(), found.positions());
     }
 
     /** Returns whether the replica has every entry before the time. Timestamps in a segment's log never decrease. */
@@ -80,38 +81,38 @@ public final class HistoryLookup {
         return sources.intact().test(segment) && position != null && position.clockMillis() >= millis;
     }
 
-    private Past read(HistoryQuery question) {
+    private StoredHistory read(HistoryQuery query) {
         return reader.read(
-                sources.directory().everOverlapping(question.space(), question.address()),
-                question.address(),
-                question.fromMillis(),
-                question.toMillis());
+                sources.directory().everOverlapping(query.space(), query.address()),
+                query.address(),
+                query.fromMillis(),
+                query.toMillis());
     }
 
     /**
      * Returns the segments of the pools that contain or contained the address. It adds every replicated segment of
      * unknown staleness, which may have had such a pool without this node's knowledge.
      */
-    private Set<Integer> concerned(HistoryQuery question) {
-        Set<Integer> concerned = new TreeSet<>();
+    private Set<Integer> relevantSegments(HistoryQuery query) {
+        Set<Integer> segments = new TreeSet<>();
         sources.directory()
-                .everOverlapping(question.space(), question.address())
-                .forEach(pool -> concerned.add(pool.segment()));
-        PoolEntry now = sources.directory().containing(question.space(), question.address());
-        if (now != null) {
-            concerned.add(now.segment());
+                .everOverlapping(query.space(), query.address())
+                .forEach(pool -> segments.add(pool.segment()));
+        PoolEntry current = sources.directory().containing(query.space(), query.address());
+        if (current != null) {
+            segments.add(current.segment());
         }
         ClusterView cluster = sources.cluster();
-        ClusterPlan plan = cluster.plan();
-        plan.segments()
-                .filter(segment -> !plan.isLone(segment) && cluster.stalenessMillis(segment) < 0)
-                .forEach(concerned::add);
-        return concerned.isEmpty() ? Set.of(META_SEGMENT) : concerned;
+        ClusterPlan topology = cluster.plan();
+        topology.segments()
+                .filter(segment -> !topology.isLone(segment) && cluster.stalenessMillis(segment) < 0)
+                .forEach(segments::add);
+        return segments.isEmpty() ? Set.of(META_SEGMENT) : segments;
     }
 
     /** Rejects an empty result unless every relevant replica has caught up. */
-    private static HistoryResult certain(LocalRead<Past> found) {
-        if (found.value().tenures().isEmpty() && !found.lagging().isEmpty()) {
+    private static HistoryResult requireConclusive(LocalRead<StoredHistory> found) {
+        if (found.value().entries().isEmpty() && !found.lagging().isEmpty()) {
             throw Problem.retry(
                             Reason.OWNER_UNREACHABLE,
                             RETRY_AFTER,
@@ -120,16 +121,18 @@ public final class HistoryLookup {
                             found.lagging().iterator().next())
                     .exception();
         }
-        return answer(found.value(), found.positions());
+        return toResult(found.value(), found.positions());
     }
 
-    private static HistoryResult answer(Past past, List<ReadPosition> asOf) {
-        Set<Integer> read = past.segments().isEmpty() ? Set.of(META_SEGMENT) : past.segments();
+    private static HistoryResult toResult(StoredHistory rows, List<ReadPosition> asOf) {
+        Set<Integer> segments = rows.segments().isEmpty() ? Set.of(META_SEGMENT) : rows.segments();
         return new HistoryResult(
-                past.tenures(),
-                past.reservations(),
-                past.truncated(),
-                asOf.stream().filter(part -> read.contains(part.segment())).toList(),
-                past.knownFromMillis());
+                rows.entries(),
+                rows.reservations(),
+                rows.truncated(),
+                asOf.stream()
+                        .filter(position -> segments.contains(position.segment()))
+                        .toList(),
+                rows.knownFromMillis());
     }
 }

@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryReader {
     /** The maximum number of history entries in a result. The same limit applies to reservation periods. */
-    public static final int TENURES_MAX = 10_000;
+    public static final int ENTRIES_MAX = 10_000;
 
-    private static final Comparator<HistoryEntry> SHOWN_ORDER =
+    private static final Comparator<HistoryEntry> ENTRY_ORDER =
             Comparator.comparingLong(HistoryEntry::fromMillis).thenComparing(HistoryEntry::prefix);
 
-    private static final Comparator<ReservationPeriod> RESERVED_ORDER =
+    private static final Comparator<ReservationPeriod> RESERVATION_ORDER =
             Comparator.comparingLong(ReservationPeriod::fromMillis).thenComparing(ReservationPeriod::prefix);
 
     private final NodeStore store;
@@ -48,14 +48,14 @@ public final class HistoryReader {
     /**
      * The stored history of an address.
      *
-     * @param tenures the holders, in chronological order
+     * @param entries the holders, in chronological order
      * @param reservations in chronological order
-     * @param truncated whether either list had more than {@value #TENURES_MAX} elements
+     * @param truncated whether either list had more than {@value #ENTRIES_MAX} elements
      * @param segments the segments that were read
      * @param knownFromMillis entries that ended earlier are no longer retained; 0 if there is no such limit
      */
-    public record Past(
-            List<HistoryEntry> tenures,
+    public record StoredHistory(
+            List<HistoryEntry> entries,
             List<ReservationPeriod> reservations,
             boolean truncated,
             Set<Integer> segments,
@@ -69,103 +69,104 @@ public final class HistoryReader {
      * @param address a full-length address, or a prefix inside an allocated prefix
      * @param toMillis the end of the range, exclusive
      */
-    public Past read(List<PoolEntry> pools, Prefix address, long fromMillis, long toMillis) {
+    public StoredHistory read(List<PoolEntry> pools, Prefix address, long fromMillis, long toMillis) {
         List<HistoryEntry> found = new ArrayList<>();
         List<ReservationPeriod> reservations = new ArrayList<>();
         Set<Integer> segments = new TreeSet<>();
         long knownFromMillis = 0;
-        PoolEntry finer = null;
+        PoolEntry poolWithSmallerUnits = null;
         for (PoolEntry pool : pools) {
             OptionalLong unit = AddressPlan.of(pool.spec()).unitOnceContaining(address);
             if (unit.isEmpty()) {
-                finer = pool;
+                poolWithSmallerUnits = pool;
                 continue;
             }
             segments.add(pool.segment());
-            long keptFromMillis = keptFromMillis(pool);
-            knownFromMillis = Math.max(knownFromMillis, Math.max(keptFromMillis, forgottenBefore(pool)));
-            Span span = new Span(pool, unit.getAsLong(), Math.max(fromMillis, keptFromMillis - 1), toMillis);
+            long retentionStartMillis = retentionStartMillis(pool);
+            knownFromMillis = Math.max(knownFromMillis, Math.max(retentionStartMillis, prunedBeforeMillis(pool)));
+            UnitRange range =
+                    new UnitRange(pool, unit.getAsLong(), Math.max(fromMillis, retentionStartMillis - 1), toMillis);
             try (StoreSnapshot rows = store.segment(pool.segment()).snapshot()) {
                 if (rows != null) {
-                    span.tenures(rows, found);
-                    span.reservations(rows, reservations);
+                    range.collectEntries(rows, found);
+                    range.collectReservations(rows, reservations);
                 }
             }
         }
-        if (segments.isEmpty() && finer != null) {
-            throw RequestValidator.tooWide(address, finer.spec());
+        if (segments.isEmpty() && poolWithSmallerUnits != null) {
+            throw RequestValidator.tooWide(address, poolWithSmallerUnits.spec());
         }
-        found.sort(SHOWN_ORDER);
-        reservations.sort(RESERVED_ORDER);
-        boolean truncated = found.size() > TENURES_MAX || reservations.size() > TENURES_MAX;
-        return new Past(first(found), first(reservations), truncated, segments, knownFromMillis);
+        found.sort(ENTRY_ORDER);
+        reservations.sort(RESERVATION_ORDER);
+        boolean truncated = found.size() > ENTRIES_MAX || reservations.size() > ENTRIES_MAX;
+        return new StoredHistory(truncate(found), truncate(reservations), truncated, segments, knownFromMillis);
     }
 
-    private static <T> List<T> first(List<T> all) {
-        return List.copyOf(all.subList(0, Math.min(all.size(), TENURES_MAX)));
+    private static <T> List<T> truncate(List<T> all) {
+        return List.copyOf(all.subList(0, Math.min(all.size(), ENTRIES_MAX)));
     }
 
     /** Returns the start of the pool's retention period by the segment's log clock, which also drives pruning. */
-    private long keptFromMillis(PoolEntry pool) {
+    private long retentionStartMillis(PoolEntry pool) {
         Position position = store.segment(pool.segment()).position();
-        long keptMillis = TimeUnit.SECONDS.toMillis(pool.spec().terms().historySeconds());
-        return position == null ? 0 : Math.max(0, position.clockMillis() - keptMillis);
+        long retentionMillis = TimeUnit.SECONDS.toMillis(pool.spec().terms().historySeconds());
+        return position == null ? 0 : Math.max(0, position.clockMillis() - retentionMillis);
     }
 
     /** Returns the time before which history may have been pruned, possibly under an earlier and shorter retention. */
-    private long forgottenBefore(PoolEntry pool) {
+    private long prunedBeforeMillis(PoolEntry pool) {
         byte[] row = store.segment(pool.segment()).get(RowKeys.pool(pool.instance()));
         return row == null ? 0 : PoolRow.decode(row).historyFromMillis();
     }
 
     /** Selects the periods of one unit that ended after {@code fromMillis} and began before {@code toMillis}. */
-    private record Span(PoolEntry pool, long unit, long fromMillis, long toMillis) {
-        void tenures(StoreSnapshot rows, List<HistoryEntry> to) {
-            byte[] first = RowKeys.history(pool.instance(), unit, Math.max(0, fromMillis + 1));
-            int most = to.size() + TENURES_MAX;
-            rows.scan(RowKeys.ofUnit(first), first, (key, value) -> {
-                HistoryEntry tenure = ended(pool, unit, RowKeys.endedAtMillis(key), HistoryRow.decode(value));
-                boolean belongs = tenure.fromMillis() < toMillis;
-                if (belongs) {
-                    to.add(tenure);
+    private record UnitRange(PoolEntry pool, long unit, long fromMillis, long toMillis) {
+        void collectEntries(StoreSnapshot rows, List<HistoryEntry> out) {
+            byte[] startKey = RowKeys.history(pool.instance(), unit, Math.max(0, fromMillis + 1));
+            int sizeLimit = out.size() + ENTRIES_MAX;
+            rows.scan(RowKeys.ofUnit(startKey), startKey, (key, value) -> {
+                HistoryEntry entry = endedEntry(pool, unit, RowKeys.endedAtMillis(key), HistoryRow.decode(value));
+                boolean isInRange = entry.fromMillis() < toMillis;
+                if (isInRange) {
+                    out.add(entry);
                 }
-                return belongs && to.size() <= most;
+                return isInRange && out.size() <= sizeLimit;
             });
-            byte[] last = rows.get(RowKeys.allocation(pool.instance(), unit));
-            HistoryEntry open = open(pool, unit, last, CutoffsRow.in(rows, pool.instance()));
-            boolean isOver = open != null && open.toMillis() != 0 && open.toMillis() <= fromMillis;
-            if (open != null && open.fromMillis() < toMillis && !isOver) {
-                to.add(open);
+            byte[] allocationRow = rows.get(RowKeys.allocation(pool.instance(), unit));
+            HistoryEntry current = currentEntry(pool, unit, allocationRow, CutoffsRow.in(rows, pool.instance()));
+            boolean endedBeforeRange = current != null && current.toMillis() != 0 && current.toMillis() <= fromMillis;
+            if (current != null && current.fromMillis() < toMillis && !endedBeforeRange) {
+                out.add(current);
             }
         }
 
-        void reservations(StoreSnapshot rows, List<ReservationPeriod> to) {
-            byte[] first = RowKeys.pastReservation(pool.instance(), unit, Math.max(0, fromMillis + 1));
-            int most = to.size() + TENURES_MAX;
+        void collectReservations(StoreSnapshot rows, List<ReservationPeriod> out) {
+            byte[] startKey = RowKeys.pastReservation(pool.instance(), unit, Math.max(0, fromMillis + 1));
+            int sizeLimit = out.size() + ENTRIES_MAX;
             rows.scan(
-                    RowKeys.ofUnit(first),
-                    first,
-                    (key, value) -> add(value, RowKeys.endedAtMillis(key), to) && to.size() <= most);
-            byte[] now = rows.get(RowKeys.reservation(pool.instance(), unit));
-            if (now != null) {
-                add(now, 0, to);
+                    RowKeys.ofUnit(startKey),
+                    startKey,
+                    (key, value) -> add(value, RowKeys.endedAtMillis(key), out) && out.size() <= sizeLimit);
+            byte[] current = rows.get(RowKeys.reservation(pool.instance(), unit));
+            if (current != null) {
+                add(current, 0, out);
             }
         }
 
         /** Adds the reservation, or returns false if it began after the range. */
-        private boolean add(byte[] value, long endedMillis, List<ReservationPeriod> to) {
+        private boolean add(byte[] value, long endedMillis, List<ReservationPeriod> out) {
             ReservationRow row = ReservationRow.decode(value);
-            boolean belongs = row.sinceMillis() < toMillis;
-            if (belongs) {
+            boolean isInRange = row.sinceMillis() < toMillis;
+            if (isInRange) {
                 Prefix prefix = AddressPlan.prefix(pool.spec(), unit);
-                to.add(new ReservationPeriod(
+                out.add(new ReservationPeriod(
                         pool.spec().id(), pool.spec().space(), prefix, row.claimant(), row.sinceMillis(), endedMillis));
             }
-            return belongs;
+            return isInRange;
         }
     }
 
-    private static HistoryEntry ended(PoolEntry pool, long unit, long endedAtMillis, HistoryRow row) {
+    private static HistoryEntry endedEntry(PoolEntry pool, long unit, long endedAtMillis, HistoryRow row) {
         return new HistoryEntry(
                 pool.spec().id(),
                 pool.spec().space(),
@@ -183,7 +184,8 @@ public final class HistoryReader {
      * Returns the entry of the unit's current allocation row, or null. The entry has an end if a bulk release of its
      * BNG has ended the allocation but has not rewritten the row yet.
      */
-    private static @Nullable HistoryEntry open(PoolEntry pool, long unit, byte @Nullable [] value, CutoffsRow cutoffs) {
+    private static @Nullable HistoryEntry currentEntry(
+            PoolEntry pool, long unit, byte @Nullable [] value, CutoffsRow cutoffs) {
         if (value == null || !UnitRow.isAllocation(value)) {
             return null;
         }

@@ -50,11 +50,11 @@ public final class UnitReader {
     public List<Reservation> reservations(PoolEntry pool) {
         List<Reservation> found = new ArrayList<>();
         SegmentStore rows = store.segment(pool.segment());
-        SegmentPool there = new SegmentPool(rows, pool);
+        SegmentPool segmentPool = new SegmentPool(rows, pool);
         rows.scan(
                 RowKeys.reservationsOf(pool.instance()),
                 (key, value) -> found.add(new Reservation(
-                        AddressPlan.prefix(there.entry().spec(), RowKeys.unit(key)),
+                        AddressPlan.prefix(segmentPool.entry().spec(), RowKeys.unit(key)),
                         ReservationRow.decode(value).claimant())));
         return found;
     }
@@ -75,17 +75,17 @@ public final class UnitReader {
      */
     public List<UnitView> bySubscriber(String subscriber) {
         Map<String, List<UnitView>> bySpelling = new LinkedHashMap<>();
-        Ids.spellings(subscriber).forEach(spelling -> bySpelling.put(spelling, indexed(spelling)));
+        Ids.spellings(subscriber).forEach(spelling -> bySpelling.put(spelling, unitsOf(spelling)));
         for (int segment : directory.all().stream().map(PoolEntry::segment).collect(Collectors.toSet())) {
             store.segment(segment).scan(RowKeys.allOf(RowKeys.RESERVATION), (key, value) -> {
                 PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-                PoolDirectory.PoolUse use = pool == null ? null : directory.use(pool.instance());
+                PoolDirectory.PoolUsage use = pool == null ? null : directory.usage(pool.instance());
                 boolean isOpen = use != null && !use.sealed();
                 Claimant claimant = ReservationRow.decode(value).claimant();
                 List<UnitView> found =
                         claimant.kind() == Claimant.Kind.SUBSCRIBER ? bySpelling.get(claimant.name()) : null;
                 if (pool != null && isOpen && found != null) {
-                    reserved(pool, RowKeys.unit(key), found);
+                    addReservedUnit(pool, RowKeys.unit(key), found);
                 }
             });
         }
@@ -106,26 +106,26 @@ public final class UnitReader {
      */
     public String spellingInUse(String subscriber, List<String> poolIds) {
         String elsewhere = null;
-        String returning = null;
+        String reclaiming = null;
         for (String spelling : Ids.spellings(subscriber)) {
-            List<UnitView> views = indexed(spelling);
+            List<UnitView> views = unitsOf(spelling);
             if (views.isEmpty()) {
                 continue;
             }
-            List<UnitView> here = views.stream()
+            List<UnitView> inPools = views.stream()
                     .filter(view -> poolIds.contains(view.poolId()))
                     .toList();
-            if (holdsAny(spelling, here)) {
+            if (holdsAny(spelling, inPools)) {
                 return spelling;
             }
             if (elsewhere == null && holdsAny(spelling, views)) {
                 elsewhere = spelling;
             }
-            if (returning == null && !here.isEmpty()) {
-                returning = spelling;
+            if (reclaiming == null && !inPools.isEmpty()) {
+                reclaiming = spelling;
             }
         }
-        String used = elsewhere == null ? returning : elsewhere;
+        String used = elsewhere == null ? reclaiming : elsewhere;
         return used == null || used.equals(subscriber) || hasReservation(subscriber, poolIds) ? subscriber : used;
     }
 
@@ -140,9 +140,9 @@ public final class UnitReader {
 
     private static boolean holdsAny(String subscriber, List<UnitView> views) {
         for (UnitView view : views) {
-            Identity owner = view.owner();
+            Identity holder = view.holder();
             boolean isHeld = view.state() == State.ACTIVE || view.state() == State.OFFERED;
-            if (isHeld && owner != null && owner.subscriber().equals(subscriber)) {
+            if (isHeld && holder != null && holder.subscriber().equals(subscriber)) {
                 return true;
             }
         }
@@ -150,7 +150,7 @@ public final class UnitReader {
     }
 
     /** Returns the units that exactly this subscriber id holds or may reclaim. */
-    private List<UnitView> indexed(String subscriber) {
+    private List<UnitView> unitsOf(String subscriber) {
         List<UnitView> found = new ArrayList<>();
         store.holdings(SubscriberHash.of(subscriber), (segment, key, value) -> {
             UnitRow row = UnitRow.decode(value);
@@ -158,7 +158,7 @@ public final class UnitReader {
             if (pool != null
                     && row.owner().subscriber().equals(subscriber)) { // another subscriber may have the same hash
                 UnitView view = view(pool, RowKeys.unit(key), row);
-                if (view.owner() != null) { // null if a bulk release of its BNG has freed the unit
+                if (view.holder() != null) { // null if a bulk release of its BNG has freed the unit
                     found.add(view);
                 }
             }
@@ -166,13 +166,13 @@ public final class UnitReader {
         return found;
     }
 
-    private void reserved(PoolEntry pool, long unit, List<UnitView> to) {
+    private void addReservedUnit(PoolEntry pool, long unit, List<UnitView> out) {
         Prefix prefix = AddressPlan.prefix(pool.spec(), unit);
-        boolean isThere = to.stream()
+        boolean isListed = out.stream()
                 .anyMatch(view -> view.prefix().equals(prefix)
                         && view.poolId().equals(pool.spec().id()));
-        if (!isThere) {
-            to.add(view(pool, unit, row(pool, unit)));
+        if (!isListed) {
+            out.add(view(pool, unit, row(pool, unit)));
         }
     }
 
@@ -182,35 +182,39 @@ public final class UnitReader {
     }
 
     private UnitView view(PoolEntry pool, long unit, @Nullable UnitRow row) {
-        byte[] reserved = store.segment(pool.segment()).get(RowKeys.reservation(pool.instance(), unit));
-        Claimant claimant =
-                reserved == null ? null : ReservationRow.decode(reserved).claimant();
-        UnitRow now = row == null ? null : seen(pool, row, claimant != null);
-        Facts facts = now instanceof AllocationRow allocation
-                ? held(allocation)
-                : now instanceof FormerRow left ? left(left, clockMillis(pool)) : unused(pool, unit, claimant);
+        byte[] reservationRow = store.segment(pool.segment()).get(RowKeys.reservation(pool.instance(), unit));
+        Claimant claimant = reservationRow == null
+                ? null
+                : ReservationRow.decode(reservationRow).claimant();
+        UnitRow effective = row == null ? null : effectiveRow(pool, row, claimant != null);
+        Description description = effective instanceof AllocationRow allocation
+                ? describeAllocation(allocation)
+                : effective instanceof FormerRow former
+                        ? describeFormer(former, clockMillis(pool))
+                        : describeUnused(pool, unit, claimant);
         return new UnitView(
                 pool.spec().id(),
                 pool.spec().space(),
                 AddressPlan.prefix(pool.spec(), unit),
-                facts.state,
-                facts.owner,
+                description.state,
+                description.holder,
                 claimant,
-                facts.sinceMillis,
-                facts.untilMillis,
-                facts.why);
+                description.sinceMillis,
+                description.untilMillis,
+                description.explanation);
     }
 
     /**
      * Returns the row as it will be once a pending bulk release of its BNG has rewritten it; null if that deletes it.
      */
-    private @Nullable UnitRow seen(PoolEntry pool, UnitRow row, boolean isReserved) {
-        if (!(row instanceof AllocationRow held) || held.attachment().gateway().isEmpty()) {
+    private @Nullable UnitRow effectiveRow(PoolEntry pool, UnitRow row, boolean isReserved) {
+        if (!(row instanceof AllocationRow allocation)
+                || allocation.attachment().gateway().isEmpty()) {
             return row;
         }
         CutoffsRow.Cutoff end =
-                CutoffsRow.in(store.segment(pool.segment()), pool.instance()).of(held);
-        return end == null ? row : Remains.released(pool.spec().terms(), held, isReserved, end);
+                CutoffsRow.in(store.segment(pool.segment()), pool.instance()).of(allocation);
+        return end == null ? row : Remains.released(pool.spec().terms(), allocation, isReserved, end);
     }
 
     private long clockMillis(PoolEntry pool) {
@@ -219,65 +223,72 @@ public final class UnitReader {
         return position == null ? 0 : position.clockMillis();
     }
 
-    private record Facts(State state, @Nullable Identity owner, long sinceMillis, long untilMillis, String why) {}
+    private record Description(
+            State state, @Nullable Identity holder, long sinceMillis, long untilMillis, String explanation) {}
 
-    private static Facts held(AllocationRow row) {
+    private static Description describeAllocation(AllocationRow row) {
         State state = row.stage().isOffer() ? State.OFFERED : State.ACTIVE;
-        String why = row.stage().isOffer()
+        String explanation = row.stage().isOffer()
                 ? "offered to " + row.owner().subscriber() + "; the offer expires unless it is confirmed by "
-                        + time(row.expiresAtMillis())
+                        + formatTime(row.expiresAtMillis())
                 : row.expiresAtMillis() == 0
                         ? "permanently allocated to " + row.owner().subscriber()
-                        : "allocated to " + row.owner().subscriber() + " until " + time(row.expiresAtMillis())
+                        : "allocated to " + row.owner().subscriber() + " until " + formatTime(row.expiresAtMillis())
                                 + " unless it is renewed";
-        return new Facts(
-                state, row.owner(), row.allocatedAtMillis(), row.expiresAtMillis(), why + LeaseUsageText.of(row));
+        return new Description(
+                state,
+                row.owner(),
+                row.allocatedAtMillis(),
+                row.expiresAtMillis(),
+                explanation + LeaseUsageText.of(row));
     }
 
-    private static Facts left(FormerRow left, long nowMillis) {
-        String who = left.owner().subscriber();
-        String free = time(left.freeAtMillis());
-        if (left.kind() == FormerRow.Kind.DECLINED) {
-            return facts(
+    private static Description describeFormer(FormerRow former, long nowMillis) {
+        String lastHolder = former.owner().subscriber();
+        String freeAt = formatTime(former.freeAtMillis());
+        if (former.kind() == FormerRow.Kind.DECLINED) {
+            return describe(
                     State.DECLINED,
-                    left,
-                    "quarantined until " + free + ": " + who
+                    former,
+                    "quarantined until " + freeAt + ": " + lastHolder
                             + " found it in use, another line reported it, or it was reserved soon after its last use");
         }
-        if (left.freeAtMillis() <= nowMillis) {
-            return facts(
+        if (former.freeAtMillis() <= nowMillis) {
+            return describe(
                     State.FREE,
-                    left,
-                    "free; its last holder, " + who + ", gets it again unless it is reallocated first");
+                    former,
+                    "free; its last holder, " + lastHolder + ", gets it again unless it is reallocated first");
         }
-        if (left.heldUntilMillis() > nowMillis) {
-            boolean isKept = left.kind() == FormerRow.Kind.KEPT;
-            return facts(
+        if (former.heldUntilMillis() > nowMillis) {
+            boolean isStrictHold = former.kind() == FormerRow.Kind.KEPT;
+            return describe(
                     State.HELD,
-                    left,
-                    "on hold for its last holder, " + who + ", until " + time(left.heldUntilMillis()) + "; "
-                            + (isKept
-                                    ? "no other subscriber gets it before " + free
+                    former,
+                    "on hold for its last holder, " + lastHolder + ", until " + formatTime(former.heldUntilMillis())
+                            + "; "
+                            + (isStrictHold
+                                    ? "no other subscriber gets it before " + freeAt
                                     : "another subscriber gets it only if the pool is otherwise full"));
         }
-        boolean mayReturn = left.kind().isForItsOwner();
-        return facts(
+        boolean mayReclaim = former.kind().isForItsOwner();
+        return describe(
                 State.QUARANTINED,
-                left,
-                "quarantined until " + free + " after its use by " + who + (mayReturn ? ", who may reclaim it" : ""));
+                former,
+                "quarantined until " + freeAt + " after its use by " + lastHolder
+                        + (mayReclaim ? ", who may reclaim it" : ""));
     }
 
-    private static Facts facts(State state, FormerRow left, String why) {
-        return new Facts(state, left.owner(), left.endedAtMillis(), left.freeAtMillis(), why);
+    private static Description describe(State state, FormerRow former, String explanation) {
+        return new Description(state, former.owner(), former.endedAtMillis(), former.freeAtMillis(), explanation);
     }
 
-    private static Facts unused(PoolEntry pool, long unit, @Nullable Claimant claimant) {
+    private static Description describeUnused(PoolEntry pool, long unit, @Nullable Claimant claimant) {
         AddressPlan plan = AddressPlan.of(pool.spec());
         if (!plan.stays(unit)) {
-            return new Facts(State.EXCLUDED, null, 0, 0, "in the range that is being removed from the pool");
+            return new Description(State.EXCLUDED, null, 0, 0, "in the range that is being removed from the pool");
         }
         if (plan.isWithheld(unit)) {
-            return new Facts(
+            return new Description(
                     State.EXCLUDED,
                     null,
                     0,
@@ -285,11 +296,11 @@ public final class UnitReader {
                     "not allocatable: network, broadcast, default gateway or excluded address");
         }
         return claimant != null
-                ? new Facts(State.RESERVED, null, 0, 0, "reserved for " + claimant)
-                : new Facts(State.FREE, null, 0, 0, "not allocated, on hold or reserved");
+                ? new Description(State.RESERVED, null, 0, 0, "reserved for " + claimant)
+                : new Description(State.FREE, null, 0, 0, "not allocated, on hold or reserved");
     }
 
-    private static String time(long millis) {
+    private static String formatTime(long millis) {
         return Instant.ofEpochMilli(Math.min(millis, 253_402_300_799_000L)).toString();
     }
 }

@@ -8,22 +8,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one address or prefix of a pool, according to this node's store.
  *
- * @param owner the current or last holder; null if none is recorded
+ * @param holder the current or last holder; null if none is recorded
  * @param claimant the party for which the unit is reserved; null if it is not reserved
  * @param sinceMillis the start of the state; 0 if it is unknown
  * @param untilMillis the time at which the state expires; 0 if it does not
- * @param why a one-line explanation for operators
+ * @param explanation a one-line explanation for operators
  */
 public record UnitView(
         String poolId,
         String space,
         Prefix prefix,
         State state,
-        @Nullable Identity owner,
+        @Nullable Identity holder,
         @Nullable Claimant claimant,
         long sinceMillis,
         long untilMillis,
-        String why) {
+        String explanation) {
 
     /** The states of a unit. The names are part of the API. */
     public enum State {

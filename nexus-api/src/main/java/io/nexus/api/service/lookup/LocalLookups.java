@@ -41,7 +41,7 @@ public final class LocalLookups implements Lookups {
     private final Executor executor;
     private final ReadCoordinator coordinator;
     private final UnitReader unitReader;
-    private final HistoryLookup past;
+    private final HistoryLookup history;
 
     /**
      * Creates the lookups of one node.
@@ -53,82 +53,83 @@ public final class LocalLookups implements Lookups {
         this.executor = executor;
         this.coordinator = new ReadCoordinator(sources, executor);
         this.unitReader = new UnitReader(sources.store(), sources.directory());
-        this.past = new HistoryLookup(sources, coordinator, executor);
+        this.history = new HistoryLookup(sources, coordinator, executor);
     }
 
     @Override
     public CompletableFuture<LookupResult> bySubscriber(
-            String subscriber, @Nullable String poolId, ReadConsistency demand, long deadlineNanos) {
+            String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadlineNanos) {
         @Nullable PoolEntry pool = poolId == null ? null : sources.directory().byId(poolId);
-        return coordinator.lookup(LookupQuery.byAnySpelling(subscriber, poolId), pool, demand, deadlineNanos);
+        return coordinator.lookup(LookupQuery.byAnySpelling(subscriber, poolId), pool, consistency, deadlineNanos);
     }
 
     @Override
-    public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
-        Set<Integer> concerned = poolIds.stream()
+    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
+        Set<Integer> segments = poolIds.stream()
                 .map(sources.directory()::byId)
                 .filter(Objects::nonNull)
                 .map(PoolEntry::segment)
                 .collect(Collectors.toCollection(TreeSet::new));
-        LookupResult found = coordinator.lookupCached(LookupQuery.byAnySpelling(subscriber, null), concerned);
+        LookupResult found = coordinator.lookupCached(LookupQuery.byAnySpelling(subscriber, null), segments);
         return Optional.ofNullable(found)
-                .map(answer -> new LookupResult(
-                        answer.allocations().stream()
+                .map(result -> new LookupResult(
+                        result.allocations().stream()
                                 .filter(allocation -> poolIds.contains(allocation.poolId()))
                                 .toList(),
-                        answer.asOf()))
-                .filter(answer -> !answer.allocations().isEmpty());
+                        result.asOf()))
+                .filter(result -> !result.allocations().isEmpty());
     }
 
     @Override
     public CompletableFuture<LookupResult> byAddress(
-            String space, Prefix address, ReadConsistency demand, long deadlineNanos) {
+            String space, Prefix address, ReadConsistency consistency, long deadlineNanos) {
         @Nullable PoolEntry pool = sources.directory().containing(space, address);
-        return coordinator.lookup(LookupQuery.byAddress(space, address), pool, demand, deadlineNanos);
+        return coordinator.lookup(LookupQuery.byAddress(space, address), pool, consistency, deadlineNanos);
     }
 
     @Override
-    public CompletableFuture<LookupResult> known(String subscriber) {
-        return here(() -> coordinator.lookupLocal(LookupQuery.bySubscriber(subscriber, null)));
+    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
+        return onExecutor(() -> coordinator.lookupLocal(LookupQuery.bySubscriber(subscriber, null)));
     }
 
     @Override
     public CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds) {
-        return here(() -> unitReader.spellingInUse(subscriber, poolIds));
+        return onExecutor(() -> unitReader.spellingInUse(subscriber, poolIds));
     }
 
     @Override
     public boolean leads(List<String> poolIds) {
         return poolIds.stream()
                 .map(sources.directory()::byId)
-                .allMatch(pool ->
-                        pool != null && sources.groups().group(pool.segment()).leaderReady());
+                .allMatch(pool -> pool != null
+                        && sources.raftGroups().group(pool.segment()).leaderReady());
     }
 
     @Override
-    public CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadlineNanos) {
+    public CompletableFuture<HistoryResult> history(
+            HistoryQuery query, ReadConsistency consistency, long deadlineNanos) {
         return guarded(() -> {
             ConsistencyTokenValidator.requireSegment(
-                    demand.token(), sources.cluster().plan());
-            return past.ask(question, demand, deadlineNanos);
+                    consistency.token(), sources.cluster().plan());
+            return history.lookup(query, consistency, deadlineNanos);
         });
     }
 
     @Override
-    public CompletableFuture<Map<Integer, Long>> level(
-            ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos) {
-        return coordinator.level(demand, segments, deadlineNanos);
+    public CompletableFuture<Map<Integer, Long>> awaitConsistency(
+            ReadConsistency consistency, Supplier<Set<Integer>> segments, long deadlineNanos) {
+        return coordinator.awaitConsistency(consistency, segments, deadlineNanos);
     }
 
     @Override
     public CompletableFuture<Explanation> explain(String space, Prefix address, long deadlineNanos) {
-        Supplier<Set<Integer>> concerned = () -> {
+        Supplier<Set<Integer>> segments = () -> {
             PoolEntry pool = sources.directory().containing(space, address);
             return pool == null ? CATALOGUE : Set.of(pool.segment());
         };
         return explain(
                 LookupQuery.byAddress(space, address),
-                concerned,
+                segments,
                 () -> unitReader.byAddress(space, address),
                 deadlineNanos);
     }
@@ -143,29 +144,26 @@ public final class LocalLookups implements Lookups {
     }
 
     private CompletableFuture<Explanation> explain(
-            LookupQuery inquiry,
-            Supplier<Set<Integer>> concerned,
-            Supplier<List<UnitView>> reading,
-            long deadlineNanos) {
+            LookupQuery query, Supplier<Set<Integer>> segments, Supplier<List<UnitView>> read, long deadlineNanos) {
         return coordinator
-                .readAfterBarrier(inquiry, ReadConsistency.LOCAL, concerned, reading, deadlineNanos)
+                .readAfterBarrier(query, ReadConsistency.LOCAL, segments, read, deadlineNanos)
                 .thenApply(found -> new Explanation(found.value(), found.positions()));
     }
 
     @Override
     public CompletableFuture<List<UnitReader.Reservation>> reservations(PoolEntry pool) {
-        return here(() -> unitReader.reservations(pool));
+        return onExecutor(() -> unitReader.reservations(pool));
     }
 
     @Override
-    public void together(Runnable lookups) {
-        executor.execute(lookups);
+    public void runBatch(Runnable task) {
+        executor.execute(task);
     }
 
     /** Runs a read on a thread that may block on disk. */
-    private <T> CompletableFuture<T> here(Supplier<T> reading) {
+    private <T> CompletableFuture<T> onExecutor(Supplier<T> read) {
         try {
-            return CompletableFuture.supplyAsync(reading, executor);
+            return CompletableFuture.supplyAsync(read, executor);
         } catch (ProblemException e) { // the executor is overloaded
             return CompletableFuture.failedFuture(e);
         }

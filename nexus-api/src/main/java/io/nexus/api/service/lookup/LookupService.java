@@ -34,7 +34,7 @@ public final class LookupService {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Lookups lookups;
-    private final PoolGroupLookups grouped;
+    private final PoolGroupLookups groupLookups;
     private final PoolDirectory directory;
     private final String selfId;
 
@@ -45,7 +45,7 @@ public final class LookupService {
      */
     public LookupService(Lookups lookups, PoolResolver resolver, PoolDirectory directory, String selfId) {
         this.lookups = lookups;
-        this.grouped = new PoolGroupLookups(lookups, resolver);
+        this.groupLookups = new PoolGroupLookups(lookups, resolver);
         this.directory = directory;
         this.selfId = selfId;
     }
@@ -53,20 +53,20 @@ public final class LookupService {
     /**
      * The response to a lookup.
      *
-     * @param holdings IPv4 before IPv6, then newest first; empty only if all relevant leaders confirmed that
+     * @param allocations IPv4 before IPv6, then newest first; empty only if all relevant leaders confirmed that
      */
-    public record Found(List<AllocationView> holdings, List<ReadPosition> asOf, String answeredBy) {
+    public record Found(List<AllocationView> allocations, List<ReadPosition> asOf, String answeredBy) {
         /** Returns an upper bound on the age of the response, or -1 if it is unknown. */
         public long stalenessMillis() {
             return ReadPosition.stalenessMillis(asOf);
         }
 
         private Found requestedAs(String subscriber) {
-            return holdings.isEmpty() || holdings.get(0).subscriber().equals(subscriber)
+            return allocations.isEmpty() || allocations.get(0).subscriber().equals(subscriber)
                     ? this
                     : new Found(
-                            holdings.stream()
-                                    .map(holding -> holding.requestedAs(subscriber))
+                            allocations.stream()
+                                    .map(allocation -> allocation.requestedAs(subscriber))
                                     .toList(),
                             asOf,
                             answeredBy);
@@ -80,19 +80,19 @@ public final class LookupService {
      */
     public CompletableFuture<Found> bySubscriber(
             String subscriber, @Nullable String poolId, Requests.Freshness freshness, long deadlineNanos) {
-        boolean isFilling = isFilling(poolId); // checked first, because a restore may finish during the lookup
-        return guarded(() -> grouped.bySubscriber(
+        boolean isRestoring = isRestoring(poolId); // checked first, because a restore may finish during the lookup
+        return guarded(() -> groupLookups.bySubscriber(
                         RequestValidator.subscriber(subscriber),
                         poolId == null ? null : RequestValidator.pool("pool_id", poolId),
                         RequestValidator.consistency(freshness),
                         deadlineNanos))
-                .thenApply(answer -> found(answer, isFilling).requestedAs(subscriber));
+                .thenApply(result -> toResponse(result, isRestoring).requestedAs(subscriber));
     }
 
     /** Finds a subscriber's allocations in the local replicas. Never waits for a leader, even if nothing is found. */
-    public CompletableFuture<List<AllocationView>> known(String subscriber) {
-        return guarded(() -> lookups.known(RequestValidator.subscriber(subscriber)))
-                .thenApply(this::holdings);
+    public CompletableFuture<List<AllocationView>> bySubscriberLocal(String subscriber) {
+        return guarded(() -> lookups.bySubscriberLocal(RequestValidator.subscriber(subscriber)))
+                .thenApply(this::toViews);
     }
 
     /**
@@ -103,35 +103,35 @@ public final class LookupService {
      */
     public CompletableFuture<Found> byAddress(
             String ip, String space, Requests.Freshness freshness, long deadlineNanos) {
-        boolean isFilling = isFilling(space, ip);
+        boolean isRestoring = isRestoring(space, ip);
         return guarded(() -> lookups.byAddress(
                         RequestValidator.space(space),
                         RequestValidator.address(ip),
                         RequestValidator.consistency(freshness),
                         deadlineNanos))
-                .thenApply(answer -> {
-                    if (answer.allocations().isEmpty()) {
-                        requireNarrow(ip, space);
+                .thenApply(result -> {
+                    if (result.allocations().isEmpty()) {
+                        rejectIfTooWide(ip, space);
                     }
-                    return found(answer, isFilling);
+                    return toResponse(result, isRestoring);
                 });
     }
 
-    /** Runs a task that makes many lookups; see {@link Lookups#together}. */
-    public void together(Runnable many) {
-        lookups.together(many);
+    /** Runs a task that makes many lookups; see {@link Lookups#runBatch}. */
+    public void runBatch(Runnable task) {
+        lookups.runBatch(task);
     }
 
     /**
      * The response to a history lookup.
      *
-     * @param tenures the holders, in chronological order
+     * @param entries the holders, in chronological order
      * @param reservations in chronological order; a reservation does not imply that the address was allocated
      * @param truncated whether entries were omitted; the caller should query a shorter range
      * @param knownFromMillis entries that ended earlier are no longer retained; 0 if there is no such limit
      */
-    public record WhoHad(
-            List<HistoryEntry> tenures,
+    public record HistoryResponse(
+            List<HistoryEntry> entries,
             List<ReservationPeriod> reservations,
             boolean truncated,
             List<ReadPosition> asOf,
@@ -142,17 +142,17 @@ public final class LookupService {
      * Finds the holders and reservations of an address during a time range. Fails with OWNER_UNREACHABLE if the local
      * replica has no holder and cannot be confirmed to be current.
      */
-    public CompletableFuture<WhoHad> whoHad(
-            Requests.HistoryRequest past, Requests.Freshness freshness, long deadlineNanos) {
-        return guarded(() -> lookups.past(
-                        RequestValidator.historyQuery(past), RequestValidator.consistency(freshness), deadlineNanos))
-                .thenApply(found -> new WhoHad(
-                        found.tenures(),
-                        found.reservations(),
-                        found.truncated(),
-                        found.asOf(),
+    public CompletableFuture<HistoryResponse> history(
+            Requests.HistoryRequest request, Requests.Freshness freshness, long deadlineNanos) {
+        return guarded(() -> lookups.history(
+                        RequestValidator.historyQuery(request), RequestValidator.consistency(freshness), deadlineNanos))
+                .thenApply(result -> new HistoryResponse(
+                        result.entries(),
+                        result.reservations(),
+                        result.truncated(),
+                        result.asOf(),
                         selfId,
-                        found.knownFromMillis()));
+                        result.knownFromMillis()));
     }
 
     /**
@@ -160,17 +160,17 @@ public final class LookupService {
      *
      * @param units empty if no pool contains the address, or if the subscriber has no allocation, reservation or right
      *     to return
-     * @param outlooks for a subscriber and a pool, the result that an allocate would have now
+     * @param dryRuns for a subscriber and a pool, the result that an allocate would have now
      */
-    public record Explained(
-            List<UnitView> units, List<DryRunResult> outlooks, List<ReadPosition> asOf, String answeredBy) {
+    public record ExplainResult(
+            List<UnitView> units, List<DryRunResult> dryRuns, List<ReadPosition> asOf, String answeredBy) {
         /** Adds dry runs and keeps only the units of their pools. */
-        public Explained with(List<DryRunResult> further) {
-            List<UnitView> there = units.stream()
-                    .filter(unit -> further.stream()
-                            .anyMatch(outlook -> outlook.poolId().equals(unit.poolId())))
+        public ExplainResult withDryRuns(List<DryRunResult> results) {
+            List<UnitView> matching = units.stream()
+                    .filter(unit ->
+                            results.stream().anyMatch(dryRun -> dryRun.poolId().equals(unit.poolId())))
                     .toList();
-            return new Explained(there, further, asOf, answeredBy);
+            return new ExplainResult(matching, results, asOf, answeredBy);
         }
     }
 
@@ -179,24 +179,24 @@ public final class LookupService {
      *
      * @param space empty for the default address space
      */
-    public CompletableFuture<Explained> explainAddress(String ip, String space, long deadlineNanos) {
+    public CompletableFuture<ExplainResult> explainAddress(String ip, String space, long deadlineNanos) {
         return guarded(() ->
                         lookups.explain(RequestValidator.space(space), RequestValidator.address(ip), deadlineNanos))
-                .thenApply(found -> {
-                    if (found.units().isEmpty()) {
-                        requireNarrow(ip, space);
+                .thenApply(result -> {
+                    if (result.units().isEmpty()) {
+                        rejectIfTooWide(ip, space);
                     }
-                    return explained(found);
+                    return toExplainResult(result);
                 });
     }
 
-    public CompletableFuture<Explained> explainSubscriber(String subscriber, long deadlineNanos) {
+    public CompletableFuture<ExplainResult> explainSubscriber(String subscriber, long deadlineNanos) {
         return guarded(() -> lookups.explain(RequestValidator.subscriber(subscriber), deadlineNanos))
-                .thenApply(this::explained);
+                .thenApply(this::toExplainResult);
     }
 
-    private Explained explained(Lookups.Explanation found) {
-        return new Explained(found.units(), List.of(), found.asOf(), selfId);
+    private ExplainResult toExplainResult(Lookups.Explanation result) {
+        return new ExplainResult(result.units(), List.of(), result.asOf(), selfId);
     }
 
     /** Lists the reservations of a pool. */
@@ -211,57 +211,57 @@ public final class LookupService {
     }
 
     /** Returns whether a relevant pool is being restored. For a pool group or null, every pool counts. */
-    private boolean isFilling(@Nullable String poolId) {
-        return directory.isFilling(null) && directory.isFilling(poolId == null ? null : directory.byId(poolId));
+    private boolean isRestoring(@Nullable String poolId) {
+        return directory.isRestoring(null) && directory.isRestoring(poolId == null ? null : directory.byId(poolId));
     }
 
-    private boolean isFilling(String space, String ip) {
-        if (!directory.isFilling(null)) {
+    private boolean isRestoring(String space, String ip) {
+        if (!directory.isRestoring(null)) {
             return false; // the usual case: no restore is in progress
         }
         Parsed<Prefix> address = AddressText.parseAddressOrPrefix(ip);
         PoolEntry pool = address.isOk()
                 ? directory.containing(space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space, address.get())
                 : null;
-        return pool != null && directory.isFilling(pool);
+        return pool != null && directory.isRestoring(pool);
     }
 
     /**
      * Rejects a prefix that is wider than a unit of a pool that it overlaps. This runs after a miss, when the lookup
      * has already consulted the leaders and the directory is as current as it will get.
      */
-    private void requireNarrow(String ip, String space) {
-        Prefix asked = RequestValidator.address(ip);
+    private void rejectIfTooWide(String ip, String space) {
+        Prefix prefix = RequestValidator.address(ip);
         String spaceName = RequestValidator.space(space);
-        if (asked.isAddress()) {
+        if (prefix.isAddress()) {
             return;
         }
         for (PoolEntry pool : directory.all()) {
             PoolSpec spec = pool.spec();
-            if (asked.length() < spec.unitLength()
+            if (prefix.length() < spec.unitLength()
                     && spec.space().equals(spaceName)
-                    && spec.addresses().overlaps(asked)) {
-                throw RequestValidator.tooWide(asked, spec);
+                    && spec.addresses().overlaps(prefix)) {
+                throw RequestValidator.tooWide(prefix, spec);
             }
         }
     }
 
     /**
-     * @param isFilling whether a restore is in progress, which makes an empty result inconclusive
+     * @param isRestoring whether a restore is in progress, which makes an empty result inconclusive
      */
-    private Found found(LookupResult answer, boolean isFilling) {
-        if (answer.allocations().isEmpty() && isFilling) {
+    private Found toResponse(LookupResult result, boolean isRestoring) {
+        if (result.allocations().isEmpty() && isRestoring) {
             throw Problem.retry(
                             Reason.SEGMENT_RECOVERING,
                             RETRY_AFTER,
                             "A pool is being restored from a backup, and its allocations are not complete yet. Retry shortly.")
                     .exception();
         }
-        return new Found(holdings(answer), answer.asOf(), selfId);
+        return new Found(toViews(result), result.asOf(), selfId);
     }
 
-    private List<AllocationView> holdings(LookupResult answer) {
-        return answer.allocations().stream()
+    private List<AllocationView> toViews(LookupResult result) {
+        return result.allocations().stream()
                 .map(allocation -> new AllocationView(allocation, directory.byInstance(allocation.instance())))
                 .toList();
     }

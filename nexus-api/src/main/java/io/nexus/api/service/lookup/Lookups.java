@@ -35,21 +35,22 @@ public interface Lookups extends ConsistencyWaiter {
      * it has; see {@link Ids#spellings}.
      */
     CompletableFuture<LookupResult> bySubscriber(
-            String subscriber, @Nullable String poolId, ReadConsistency demand, long deadlineNanos);
+            String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadlineNanos);
 
     /**
      * Finds a subscriber's allocations in the given pools with one in-memory read on the calling thread. The result is
      * empty if nothing is found in memory or a replica is not intact; no leader is asked.
      */
-    Optional<LookupResult> atHand(String subscriber, List<String> poolIds);
+    Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds);
 
     /** Finds the allocation that contains a full-length address or a prefix. */
-    CompletableFuture<LookupResult> byAddress(String space, Prefix address, ReadConsistency demand, long deadlineNanos);
+    CompletableFuture<LookupResult> byAddress(
+            String space, Prefix address, ReadConsistency consistency, long deadlineNanos);
 
     /**
      * Finds the allocations of exactly this subscriber id in the local replicas, which may lag. Never asks a leader.
      */
-    CompletableFuture<LookupResult> known(String subscriber);
+    CompletableFuture<LookupResult> bySubscriberLocal(String subscriber);
 
     /** Returns the spelling under which to allocate to a subscriber in these pools, according to the local replicas. */
     CompletableFuture<String> spellingInUse(String subscriber, List<String> poolIds);
@@ -66,7 +67,7 @@ public interface Lookups extends ConsistencyWaiter {
      * a read barrier. If the barrier fails, it returns the locally known holders with their staleness, but never an
      * empty result.
      */
-    CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadlineNanos);
+    CompletableFuture<HistoryResult> history(HistoryQuery query, ReadConsistency consistency, long deadlineNanos);
 
     /**
      * Explains the state of an address; the result has no units if no pool contains it. The result includes every
@@ -88,5 +89,5 @@ public interface Lookups extends ConsistencyWaiter {
      * handoff for each would cost more than the read. Throws a {@link io.nexus.api.error.ProblemException} with
      * OVERLOADED if the queue is full.
      */
-    void together(Runnable lookups);
+    void runBatch(Runnable task);
 }

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PoolGroupLookups {
     private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
-    private static final ReadConsistency OWNER = new ReadConsistency(null, 0, true);
+    private static final ReadConsistency LINEARIZABLE = new ReadConsistency(null, 0, true);
     /** Time to wait for the catalogue's leader when the lookup already has a result to fall back on. */
-    private static final long DOUBT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long FALLBACK_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Lookups lookups;
     private final PoolResolver resolver;
@@ -52,24 +52,24 @@ public final class PoolGroupLookups {
      * @param poolId the id of a pool or pool group; null for all pools
      */
     public CompletableFuture<LookupResult> bySubscriber(
-            String subscriber, @Nullable String poolId, ReadConsistency demand, long deadlineNanos) {
-        CompletableFuture<LookupResult> answer = poolId == null || resolver.isListedPool(poolId)
-                ? lookups.bySubscriber(subscriber, poolId, demand, deadlineNanos)
-                : new Search(subscriber, poolId, demand, deadlineNanos).answer();
-        return answer.thenApply(found -> ofBestSpelling(subscriber, found));
+            String subscriber, @Nullable String poolId, ReadConsistency consistency, long deadlineNanos) {
+        CompletableFuture<LookupResult> result = poolId == null || resolver.isListedPool(poolId)
+                ? lookups.bySubscriber(subscriber, poolId, consistency, deadlineNanos)
+                : new GroupLookup(subscriber, poolId, consistency, deadlineNanos).run();
+        return result.thenApply(found -> keepBestSpelling(subscriber, found));
     }
 
     /**
      * Keeps only the closest spelling of the id. Segments and pools are read separately and may match different ones.
      */
-    private static LookupResult ofBestSpelling(String subscriber, LookupResult answer) {
-        List<Allocation> all = answer.allocations();
+    private static LookupResult keepBestSpelling(String subscriber, LookupResult result) {
+        List<Allocation> all = result.allocations();
         boolean isMixed = false;
         for (int i = 1; i < all.size(); i++) {
             isMixed |= !holder(all.get(i)).equals(holder(all.get(0)));
         }
         if (!isMixed) {
-            return answer;
+            return result;
         }
         List<String> spellings = Ids.spellings(subscriber);
         String best = Collections.min(
@@ -78,7 +78,7 @@ public final class PoolGroupLookups {
                 all.stream()
                         .filter(allocation -> holder(allocation).equals(best))
                         .toList(),
-                answer.asOf());
+                result.asOf());
     }
 
     private static String holder(Allocation allocation) {
@@ -86,112 +86,120 @@ public final class PoolGroupLookups {
     }
 
     /** One lookup by an id that names a pool group or that this node does not know. */
-    private final class Search {
+    private final class GroupLookup {
         private final String subscriber;
         private final String id;
-        private final ReadConsistency demand;
+        private final ReadConsistency consistency;
         private final long deadlineNanos;
 
-        private Search(String subscriber, String id, ReadConsistency demand, long deadlineNanos) {
+        private GroupLookup(String subscriber, String id, ReadConsistency consistency, long deadlineNanos) {
             this.subscriber = subscriber;
             this.id = id;
-            this.demand = demand;
+            this.consistency = consistency;
             this.deadlineNanos = deadlineNanos;
         }
 
-        private CompletableFuture<LookupResult> answer() {
+        private CompletableFuture<LookupResult> run() {
             GroupEntry group = resolver.localGroup(id);
-            Token token = demand.token();
+            Token token = consistency.token();
             return group == null || token == null || resolver.hasPoolInSegment(group, token.stream())
-                    ? answer(group)
+                    ? run(group)
                     // The token's write may be in a pool that has joined the group since.
-                    : lookups.level(demand, () -> CATALOGUE, deadlineNanos)
-                            .thenCompose(level -> answer(resolver.localGroup(id)));
+                    : lookups.awaitConsistency(consistency, () -> CATALOGUE, deadlineNanos)
+                            .thenCompose(caughtUpAt -> run(resolver.localGroup(id)));
         }
 
-        private CompletableFuture<LookupResult> answer(@Nullable GroupEntry group) {
-            return look(group)
-                    .thenCompose(answer -> answer.allocations().isEmpty() || demand.owner()
-                            ? ofAllPools(group, answer)
-                            : CompletableFuture.completedFuture(answer));
+        private CompletableFuture<LookupResult> run(@Nullable GroupEntry group) {
+            return search(group)
+                    .thenCompose(result -> result.allocations().isEmpty() || consistency.linearizable()
+                            ? recheckPoolList(group, result)
+                            : CompletableFuture.completedFuture(result));
         }
 
-        private CompletableFuture<LookupResult> look(@Nullable GroupEntry group) {
+        private CompletableFuture<LookupResult> search(@Nullable GroupEntry group) {
             return group == null
-                    ? lookups.bySubscriber(subscriber, id, demand, deadlineNanos)
-                    : inGroup(group, subscriber, demand, deadlineNanos);
+                    ? lookups.bySubscriber(subscriber, id, consistency, deadlineNanos)
+                    : searchGroup(group, subscriber, consistency, deadlineNanos);
         }
 
         /** Catches up the catalogue, and repeats the lookup if the pool group has changed. */
-        private CompletableFuture<LookupResult> ofAllPools(@Nullable GroupEntry group, LookupResult answer) {
-            boolean foundAny = !answer.allocations().isEmpty();
+        private CompletableFuture<LookupResult> recheckPoolList(@Nullable GroupEntry group, LookupResult result) {
+            boolean foundAny = !result.allocations().isEmpty();
             long now = System.nanoTime();
-            long until = now + Math.min(deadlineNanos - now, foundAny ? DOUBT_NANOS : Long.MAX_VALUE);
-            CompletableFuture<LookupResult> sure = lookups.level(OWNER, () -> CATALOGUE, until)
-                    .thenCompose(level -> {
+            long untilNanos = now + Math.min(deadlineNanos - now, foundAny ? FALLBACK_TIMEOUT_NANOS : Long.MAX_VALUE);
+            CompletableFuture<LookupResult> confirmed = lookups.awaitConsistency(
+                            LINEARIZABLE, () -> CATALOGUE, untilNanos)
+                    .thenCompose(caughtUpAt -> {
                         GroupEntry latest = resolver.localGroup(id);
-                        return Objects.equals(latest, group) ? CompletableFuture.completedFuture(answer) : look(latest);
+                        return Objects.equals(latest, group)
+                                ? CompletableFuture.completedFuture(result)
+                                : search(latest);
                     });
-            return foundAny ? sure.exceptionally(failure -> answer) : sure;
+            return foundAny ? confirmed.exceptionally(failure -> result) : confirmed;
         }
     }
 
-    private CompletableFuture<LookupResult> inGroup(
-            GroupEntry group, String subscriber, ReadConsistency demand, long deadlineNanos) {
-        Optional<LookupResult> atHand =
-                demand.equals(ReadConsistency.LOCAL) ? lookups.atHand(subscriber, group.pools()) : Optional.empty();
+    private CompletableFuture<LookupResult> searchGroup(
+            GroupEntry group, String subscriber, ReadConsistency consistency, long deadlineNanos) {
+        Optional<LookupResult> cached = consistency.equals(ReadConsistency.LOCAL)
+                ? lookups.bySubscriberCached(subscriber, group.pools())
+                : Optional.empty();
         // An offer alone is inconclusive: the subscriber may hold a confirmed allocation in another pool.
-        return atHand.filter(answer -> isAnyMoreThanOffered(answer.allocations()))
-                .map(answer ->
-                        CompletableFuture.completedFuture(new LookupResult(shown(answer.allocations()), answer.asOf())))
+        return cached.filter(result -> hasConfirmed(result.allocations()))
+                .map(result -> CompletableFuture.completedFuture(
+                        new LookupResult(visibleAllocations(result.allocations()), result.asOf())))
                 .orElseGet(() -> CompletableFuture.completedFuture(group)
-                        .thenComposeAsync(all -> ofEach(all, subscriber, demand, deadlineNanos), lookups::together));
+                        .thenComposeAsync(
+                                all -> searchEachPool(all, subscriber, consistency, deadlineNanos), lookups::runBatch));
     }
 
-    private CompletableFuture<LookupResult> ofEach(
-            GroupEntry group, String subscriber, ReadConsistency demand, long deadlineNanos) {
-        List<CompletableFuture<LookupResult>> asked = group.pools().stream()
-                .map(pool -> lookups.bySubscriber(subscriber, pool, demand, deadlineNanos))
+    private CompletableFuture<LookupResult> searchEachPool(
+            GroupEntry group, String subscriber, ReadConsistency consistency, long deadlineNanos) {
+        List<CompletableFuture<LookupResult>> perPool = group.pools().stream()
+                .map(pool -> lookups.bySubscriber(subscriber, pool, consistency, deadlineNanos))
                 .toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .handle((done, thrown) -> together(asked))
+        return CompletableFuture.allOf(perPool.toArray(CompletableFuture[]::new))
+                .handle((done, thrown) -> merge(perPool))
                 .thenCompose(Function.identity());
     }
 
-    private static CompletableFuture<LookupResult> together(List<CompletableFuture<LookupResult>> asked) {
+    private static CompletableFuture<LookupResult> merge(List<CompletableFuture<LookupResult>> perPool) {
         List<Allocation> found = new ArrayList<>();
         Map<Integer, ReadPosition> asOf = new TreeMap<>();
         CompletableFuture<LookupResult> failed = null;
-        for (CompletableFuture<LookupResult> each : asked) {
-            if (each.isCompletedExceptionally()) {
-                failed = each;
+        for (CompletableFuture<LookupResult> lookup : perPool) {
+            if (lookup.isCompletedExceptionally()) {
+                failed = lookup;
                 continue;
             }
-            found.addAll(each.join().allocations());
-            each.join().asOf().forEach(part -> asOf.merge(part.segment(), part, PoolGroupLookups::older));
+            found.addAll(lookup.join().allocations());
+            lookup.join()
+                    .asOf()
+                    .forEach(position -> asOf.merge(position.segment(), position, PoolGroupLookups::staler));
         }
         return found.isEmpty() && failed != null
                 ? failed
-                : CompletableFuture.completedFuture(new LookupResult(shown(found), List.copyOf(asOf.values())));
+                : CompletableFuture.completedFuture(
+                        new LookupResult(visibleAllocations(found), List.copyOf(asOf.values())));
     }
 
-    private static boolean isAnyMoreThanOffered(List<Allocation> found) {
+    private static boolean hasConfirmed(List<Allocation> found) {
         return found.stream().anyMatch(allocation -> !allocation.stage().isOffer());
     }
 
     /** Sorts the allocations, and drops offers if any allocation is confirmed. */
-    private static List<Allocation> shown(List<Allocation> found) {
-        boolean isMore = isAnyMoreThanOffered(found);
+    private static List<Allocation> visibleAllocations(List<Allocation> found) {
+        boolean hasConfirmed = hasConfirmed(found);
         return found.stream()
-                .filter(allocation -> !isMore || !allocation.stage().isOffer())
+                .filter(allocation -> !hasConfirmed || !allocation.stage().isOffer())
                 .sorted(LookupResult.DISPLAY_ORDER)
                 .toList();
     }
 
     /** Returns the staler position, so that the reported bound holds for every read. */
-    private static ReadPosition older(ReadPosition one, ReadPosition other) {
-        boolean isOneOlder = one.stalenessMillis() < 0
-                || (other.stalenessMillis() >= 0 && one.stalenessMillis() > other.stalenessMillis());
-        return isOneOlder ? one : other;
+    private static ReadPosition staler(ReadPosition first, ReadPosition second) {
+        boolean isFirstStaler = first.stalenessMillis() < 0
+                || (second.stalenessMillis() >= 0 && first.stalenessMillis() > second.stalenessMillis());
+        return isFirstStaler ? first : second;
     }
 }

@@ -43,14 +43,15 @@ public final class PoolGroupReader {
     /**
      * The locally known state of one holder in one pool group.
      *
-     * @param claimed the allocation outside the group's home segment that the holder's binding points to; null if none
-     * @param held the holder's allocations in the group's pools, without offers
-     * @param rights the group's pools in which the holder has no allocation but may reclaim an address
+     * @param bound the allocation outside the group's home segment that the holder's binding points to; null if none
+     * @param allocations the holder's allocations in the group's pools, without offers
+     * @param reclaimablePools the group's pools in which the holder has no allocation but may reclaim an address
      */
-    public record Known(@Nullable Allocation claimed, List<Allocation> held, List<PoolEntry> rights) {}
+    public record HolderState(
+            @Nullable Allocation bound, List<Allocation> allocations, List<PoolEntry> reclaimablePools) {}
 
-    public CompletableFuture<Known> known(GroupEntry group, Identity owner) {
-        return CompletableFuture.supplyAsync(() -> read(group, owner), executor);
+    public CompletableFuture<HolderState> holderState(GroupEntry group, Identity holder) {
+        return CompletableFuture.supplyAsync(() -> read(group, holder), executor);
     }
 
     /** Returns the subscriber's allocations and rights to return in all pools. */
@@ -74,26 +75,28 @@ public final class PoolGroupReader {
         return directory;
     }
 
-    private Known read(GroupEntry group, Identity owner) {
-        List<Allocation> held = new ArrayList<>();
-        List<PoolEntry> rights = new ArrayList<>();
-        store.holdings(SubscriberHash.of(owner.subscriber()), (segment, key, value) -> {
+    private HolderState read(GroupEntry group, Identity holder) {
+        List<Allocation> allocations = new ArrayList<>();
+        List<PoolEntry> reclaimablePools = new ArrayList<>();
+        store.holdings(SubscriberHash.of(holder.subscriber()), (segment, key, value) -> {
             UnitRow row = UnitRow.decode(value);
             PoolEntry pool = directory.byInstance(RowKeys.instance(key));
             if (pool == null
-                    || !row.owner().equals(owner)
+                    || !row.owner().equals(holder)
                     || !group.pools().contains(pool.spec().id())) {
                 return;
             }
             if (row instanceof AllocationRow allocation && !allocation.stage().isOffer()) {
-                held.add(allocation.toAllocation(pool, RowKeys.unit(key)));
+                allocations.add(allocation.toAllocation(pool, RowKeys.unit(key)));
             } else if (row instanceof FormerRow former && former.kind().isForItsOwner()) {
-                rights.add(pool);
+                reclaimablePools.add(pool);
             }
         });
-        rights.removeIf(pool -> held.stream().anyMatch(allocation -> allocation.instance() == pool.instance()));
-        byte[] seat = store.segment(group.home()).get(SeatKeys.seat(group.instance(), owner));
-        Allocation claimed = seat == null ? null : SeatRow.decode(seat).claimed();
-        return new Known(claimed != null && claimed.owner().equals(owner) ? claimed : null, held, rights);
+        reclaimablePools.removeIf(
+                pool -> allocations.stream().anyMatch(allocation -> allocation.instance() == pool.instance()));
+        byte[] binding = store.segment(group.home()).get(SeatKeys.seat(group.instance(), holder));
+        Allocation bound = binding == null ? null : SeatRow.decode(binding).claimed();
+        return new HolderState(
+                bound != null && bound.owner().equals(holder) ? bound : null, allocations, reclaimablePools);
     }
 }

@@ -32,12 +32,12 @@ public final class SubscriberResolver {
     private static final long LOOKUP_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Lookups lookups;
-    private final PoolGroupLookups grouped;
+    private final PoolGroupLookups groupLookups;
     private final PoolResolver resolver;
 
     public SubscriberResolver(Lookups lookups, PoolResolver resolver) {
         this.lookups = lookups;
-        this.grouped = new PoolGroupLookups(lookups, resolver);
+        this.groupLookups = new PoolGroupLookups(lookups, resolver);
         this.resolver = resolver;
     }
 
@@ -97,8 +97,8 @@ public final class SubscriberResolver {
     }
 
     private static <T> CompletableFuture<T> untilRecognised(
-            Function<Identity, CompletableFuture<T>> release, Identity owner, Iterator<Identity> others) {
-        CompletableFuture<T> attempt = release.apply(owner);
+            Function<Identity, CompletableFuture<T>> release, Identity holder, Iterator<Identity> others) {
+        CompletableFuture<T> attempt = release.apply(holder);
         return others.hasNext()
                 ? attempt.exceptionallyCompose(thrown -> Problems.of(thrown).reason() == Reason.REQUEST_ID_REUSED
                         ? untilRecognised(release, others.next(), others)
@@ -118,9 +118,9 @@ public final class SubscriberResolver {
 
     /** A failed lookup does not fail the write, which has its own retries and reports its own error. */
     private CompletableFuture<List<Allocation>> lookup(
-            String id, String poolId, ReadConsistency demand, List<Allocation> fallback, long deadlineNanos) {
-        return Futures.guarded(() -> grouped.bySubscriber(id, poolId, demand, deadlineNanos))
-                .handle((answer, thrown) -> answer == null ? fallback : answer.allocations());
+            String id, String poolId, ReadConsistency consistency, List<Allocation> fallback, long deadlineNanos) {
+        return Futures.guarded(() -> groupLookups.bySubscriber(id, poolId, consistency, deadlineNanos))
+                .handle((result, thrown) -> result == null ? fallback : result.allocations());
     }
 
     private static boolean isColonForm(String mac) {

@@ -173,13 +173,13 @@ public final class IspService {
         return guarded(() -> {
             RequestValidator.pool("id", id);
             return replicaFreshness
-                    .catalogueOnce(freshness, deadlineNanos)
+                    .awaitCatalogue(freshness, deadlineNanos)
                     .thenCompose(replicas -> read(id, replicas, deadlineNanos));
         });
     }
 
     private CompletableFuture<Read> read(String id, ReplicaFreshness replicas, long deadlineNanos) {
-        ReadPosition asOf = replicas.of(META_SEGMENT);
+        ReadPosition asOf = replicas.position(META_SEGMENT);
         IspEntry local = directory.isp(id);
         if (local != null) {
             return CompletableFuture.completedFuture(new Read(local, asOf, replicaFreshness.selfId()));
@@ -200,8 +200,8 @@ public final class IspService {
     }
 
     public CompletableFuture<Listed> list(Requests.Freshness freshness, long deadlineNanos) {
-        return replicaFreshness.catalogueOnce(freshness, deadlineNanos).thenApply(replicas -> {
-            ReadPosition asOf = replicas.of(META_SEGMENT);
+        return replicaFreshness.awaitCatalogue(freshness, deadlineNanos).thenApply(replicas -> {
+            ReadPosition asOf = replicas.position(META_SEGMENT);
             return new Listed(directory.isps(), asOf, replicaFreshness.selfId());
         });
     }

@@ -14,7 +14,7 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -165,15 +165,15 @@ public final class PoolGroupService {
     /** Reads one pool group with the requested consistency. Fails with NO_SUCH_POOL if it does not exist. */
     public CompletableFuture<GroupListing> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         if (freshness.equals(Requests.Freshness.ANY)) {
-            Map<Integer, ReadPosition> positions = replicaFreshness.now();
+            Map<Integer, ReadPosition> positions = replicaFreshness.positions();
             return get(id, deadlineNanos).thenApply(group -> listing(positions, List.of(group)));
         }
         return guarded(() -> {
             RequestValidator.pool("id", id);
             return replicaFreshness
-                    .once(freshness, true, () -> segments(directory.group(id)), deadlineNanos)
+                    .await(freshness, true, () -> segments(directory.group(id)), deadlineNanos)
                     .thenApply(replicas -> {
-                        Map<Integer, ReadPosition> positions = replicas.now();
+                        Map<Integer, ReadPosition> positions = replicas.positions();
                         GroupEntry group = directory.group(id);
                         if (group == null) {
                             throw noSuchGroup(id);
@@ -186,16 +186,16 @@ public final class PoolGroupService {
     /** Reads all pool groups, sorted by id. */
     public CompletableFuture<GroupListing> list(Requests.Freshness freshness, long deadlineNanos) {
         return replicaFreshness
-                .once(freshness, true, () -> segments(directory.groups()), deadlineNanos)
+                .await(freshness, true, () -> segments(directory.groups()), deadlineNanos)
                 .thenApply(replicas -> listing(
-                        replicas.now(),
+                        replicas.positions(),
                         directory.groups().stream().map(this::view).toList()));
     }
 
     private GroupListing listing(Map<Integer, ReadPosition> positions, List<GroupView> groups) {
         return new GroupListing(
                 groups,
-                ReplicaFreshness.pick(
+                ReplicaFreshness.select(
                         positions,
                         segments(groups.stream().map(GroupView::entry).toList())));
     }
@@ -247,7 +247,7 @@ public final class PoolGroupService {
         long allocated = 0;
         for (String id : group.pools()) {
             PoolEntry pool = pools.byId(id);
-            PoolUse usage = pool == null ? null : pools.use(pool.instance());
+            PoolUsage usage = pool == null ? null : pools.usage(pool.instance());
             size += usage == null ? 0 : usage.size();
             allocated += usage == null ? 0 : usage.allocated();
         }

@@ -36,19 +36,19 @@ public final class PoolReader {
     public record PoolListing(List<PoolView> pools, List<ReadPosition> asOf) {
         private static PoolListing of(Map<Integer, ReadPosition> positions, List<PoolView> pools) {
             return new PoolListing(
-                    pools, ReplicaFreshness.pick(positions, pools.stream().map(PoolView::entry)));
+                    pools, ReplicaFreshness.select(positions, pools.stream().map(PoolView::entry)));
         }
     }
 
     /** Reads one pool. Fails with NO_SUCH_POOL if it does not exist. */
     public CompletableFuture<PoolListing> get(String id, Requests.Freshness freshness, long deadlineNanos) {
         if (freshness.equals(Requests.Freshness.ANY)) {
-            Map<Integer, ReadPosition> positions = pools.replicaFreshness().now();
+            Map<Integer, ReadPosition> positions = pools.replicaFreshness().positions();
             return pools.get(id, deadlineNanos).thenApply(pool -> PoolListing.of(positions, List.of(pool)));
         }
         String poolId = RequestValidator.pool("id", id);
         return awaitConsistency(List.of(poolId), freshness, deadlineNanos).thenApply(replicas -> {
-            Map<Integer, ReadPosition> positions = replicas.now();
+            Map<Integer, ReadPosition> positions = replicas.positions();
             List<PoolView> found = pools.localPools(List.of(poolId));
             if (found.isEmpty()) {
                 throw PoolResolver.noSuchPool("id", poolId);
@@ -64,7 +64,7 @@ public final class PoolReader {
      */
     public CompletableFuture<PoolListing> list(String space, Requests.Freshness freshness, long deadlineNanos) {
         return pools.replicaFreshness()
-                .once(
+                .await(
                         freshness,
                         true,
                         () -> {
@@ -73,7 +73,7 @@ public final class PoolReader {
                             return segments;
                         },
                         deadlineNanos)
-                .thenApply(replicas -> PoolListing.of(replicas.now(), pools.list(space)));
+                .thenApply(replicas -> PoolListing.of(replicas.positions(), pools.list(space)));
     }
 
     /**
@@ -88,11 +88,11 @@ public final class PoolReader {
             String poolId, Requests.Freshness freshness, long deadlineNanos) {
         List<String> requested = List.of(RequestValidator.pool("pool_id", poolId));
         return awaitConsistency(requested, freshness, deadlineNanos).thenCompose(replicas -> {
-            Map<Integer, ReadPosition> positions = replicas.now();
+            Map<Integer, ReadPosition> positions = replicas.positions();
             return lookups.reservations(poolId)
                     .thenApply(found -> new ReservationListing(
                             found,
-                            ReplicaFreshness.pick(
+                            ReplicaFreshness.select(
                                     positions,
                                     pools.localPools(requested).stream().map(PoolView::entry))));
         });
@@ -102,7 +102,7 @@ public final class PoolReader {
             List<String> requested, Requests.Freshness freshness, long deadlineNanos) {
         boolean isKnown = !pools.localPools(requested).isEmpty();
         return pools.replicaFreshness()
-                .once(freshness, isKnown, () -> requiredSegments(pools.localPools(requested)), deadlineNanos);
+                .await(freshness, isKnown, () -> requiredSegments(pools.localPools(requested)), deadlineNanos);
     }
 
     /**

@@ -15,7 +15,7 @@ import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.UnitReader;
@@ -101,7 +101,7 @@ public final class PoolService {
             PoolEntry entry,
             @Nullable String leader,
             @Nullable String node,
-            PoolUse usage,
+            PoolUsage usage,
             PoolForecast forecast,
             boolean restoring,
             long lastEndMillis) {
@@ -285,7 +285,7 @@ public final class PoolService {
 
     /** Returns the pools with the highest cluster-wide rates of new allocations, highest first. */
     public List<BusyPool> busiest(int max) {
-        return directory.pace().busiest(max).stream()
+        return directory.allocationRates().busiest(max).stream()
                 .flatMap(busy -> Stream.ofNullable(directory.byInstance(busy.instance()))
                         .map(pool -> new BusyPool(pool.spec().id(), busy.perSecond())))
                 .toList();
@@ -293,7 +293,7 @@ public final class PoolService {
 
     /** Returns the cluster's new allocations per second for each slot of a {@link Timeline}. */
     public double[] allocationsPerSecond() {
-        return directory.pace().perSecond();
+        return directory.allocationRates().perSecond();
     }
 
     /** Returns those of the pools that are in the local directory. */
@@ -307,7 +307,7 @@ public final class PoolService {
 
     /** Returns the node id of the leader of the pool's segment, or null if it is unknown. */
     public @Nullable String leader(PoolEntry pool) {
-        return replicaFreshness.groups().leader(pool.segment());
+        return replicaFreshness.raftGroups().leader(pool.segment());
     }
 
     /**
@@ -406,16 +406,16 @@ public final class PoolService {
     }
 
     private PoolView view(PoolEntry entry) {
-        PoolUse usage = directory.use(entry.instance());
+        PoolUsage usage = directory.usage(entry.instance());
         return new PoolView(
                 entry,
-                replicaFreshness.groups().leader(entry.segment()),
+                replicaFreshness.raftGroups().leader(entry.segment()),
                 singleReplicaPools.nodeOf(entry),
                 usage != null
                         ? usage
-                        : new PoolUse(0, AddressPlan.of(entry.spec()).allocatable(), false),
+                        : new PoolUsage(0, AddressPlan.of(entry.spec()).allocatable(), false),
                 directory.forecast(entry.instance()),
-                directory.isFilling(entry),
+                directory.isRestoring(entry),
                 shrinkLeases.lastEndMillis(entry.instance()));
     }
 

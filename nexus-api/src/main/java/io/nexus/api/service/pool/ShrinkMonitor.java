@@ -3,7 +3,7 @@ package io.nexus.api.service.pool;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.List;
@@ -71,8 +71,8 @@ public final class ShrinkMonitor implements AutoCloseable {
     }
 
     private void check(PoolEntry pool) {
-        PoolUse usage = directory.use(pool.instance());
-        if (usage != null && usage.leaving() > 0) {
+        PoolUsage usage = directory.usage(pool.instance());
+        if (usage != null && usage.toVacate() > 0) {
             shrinkLeases.scanIfDue(store, pool, TimeUnit.SECONDS.toNanos(SCAN_INTERVAL_SECONDS));
         } else if (selfId.equals(raftGroups.leader(pool.segment()))) {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);

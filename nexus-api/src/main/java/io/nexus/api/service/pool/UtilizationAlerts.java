@@ -4,7 +4,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.Comparator;
@@ -37,10 +37,13 @@ public final class UtilizationAlerts implements StorePoolDirectory.CrossingListe
     public void register(PoolDirectory pools) {
         meters.family(MetricNames.POOL_THRESHOLD, samples -> {
             for (PoolEntry entry : pools.all()) {
-                PoolUse usage = pools.use(entry.instance());
+                PoolUsage usage = pools.usage(entry.instance());
                 if (usage != null
                         && !entry.spec().terms().thresholds().percents().isEmpty()) {
-                    samples.add(usage.crossed() / 100.0, "pool", entry.spec().id());
+                    samples.add(
+                            usage.crossedThreshold() / 100.0,
+                            "pool",
+                            entry.spec().id());
                 }
             }
         });
@@ -57,7 +60,7 @@ public final class UtilizationAlerts implements StorePoolDirectory.CrossingListe
     }
 
     @Override
-    public void crossed(PoolEntry pool, int from, int to, PoolUse usage) {
+    public void crossed(PoolEntry pool, int from, int to, PoolUsage usage) {
         String direction = to > from ? "up" : "down";
         meters.counter(MetricNames.POOL_CROSSINGS, "pool", pool.spec().id(), "direction", direction)
                 .inc();

@@ -13,38 +13,38 @@ import org.jspecify.annotations.Nullable;
  * @param poolId the id of a pool or pool group; null for all pools
  * @param gateway the id of a BNG; empty for any
  * @param circuit a circuit id; empty for any
- * @param withinSeconds matches leases that expire within this time unless renewed; 0 for any expiry, or none
+ * @param expiringWithinSeconds matches leases that expire within this time unless renewed; 0 for any expiry, or none
  */
-public record AllocationFilter(@Nullable String poolId, String gateway, String circuit, long withinSeconds) {
-    private static final long WITHIN_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_660);
+public record AllocationFilter(@Nullable String poolId, String gateway, String circuit, long expiringWithinSeconds) {
+    private static final long EXPIRING_WITHIN_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_660);
 
     /** Validates the criteria. Throws a {@code ProblemException} that names the invalid field. */
-    public static AllocationFilter of(String poolId, String gateway, String circuit, long withinSeconds) {
-        if (withinSeconds < 0 || withinSeconds > WITHIN_SECONDS_MAX) {
+    public static AllocationFilter of(String poolId, String gateway, String circuit, long expiringWithinSeconds) {
+        if (expiringWithinSeconds < 0 || expiringWithinSeconds > EXPIRING_WITHIN_SECONDS_MAX) {
             throw Problem.field(
                             "expiring_within_seconds",
                             "%d is not between 0 and %d (ten years).",
-                            withinSeconds,
-                            WITHIN_SECONDS_MAX)
+                            expiringWithinSeconds,
+                            EXPIRING_WITHIN_SECONDS_MAX)
                     .exception();
         }
         RequestValidator.attachment(gateway, circuit);
         String pool = poolId.isEmpty() ? null : RequestValidator.pool("pool_id", poolId);
-        return new AllocationFilter(pool, gateway, circuit, withinSeconds);
+        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds);
     }
 
     /** A lease that is past its expiry time, but that the log has not expired yet, counts as expiring. */
-    boolean wants(AllocationRow row, long nowMillis) {
-        boolean soon = withinSeconds == 0
+    boolean matches(AllocationRow row, long nowMillis) {
+        boolean matchesExpiry = expiringWithinSeconds == 0
                 || (row.expiresAtMillis() != 0
-                        && row.expiresAtMillis() - nowMillis <= TimeUnit.SECONDS.toMillis(withinSeconds));
-        return soon
+                        && row.expiresAtMillis() - nowMillis <= TimeUnit.SECONDS.toMillis(expiringWithinSeconds));
+        return matchesExpiry
                 && (gateway.isEmpty() || gateway.equals(row.attachment().gateway()))
                 && (circuit.isEmpty() || circuit.equals(row.attachment().circuit()));
     }
 
     /** Returns whether only rows with a BNG or circuit can match. */
-    boolean wantsAttached() {
+    boolean requiresAttachment() {
         return !gateway.isEmpty() || !circuit.isEmpty();
     }
 
@@ -52,6 +52,6 @@ public record AllocationFilter(@Nullable String poolId, String gateway, String c
      * Returns a hash that is equal on every node. Page tokens carry it, so that they work only with their own filter.
      */
     int fingerprint() {
-        return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, withinSeconds);
+        return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, expiringWithinSeconds);
     }
 }

@@ -1,7 +1,7 @@
 package io.nexus.api.service.query;
 
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.service.query.Queries.Listing;
+import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.PoolEntry;
@@ -21,37 +21,37 @@ import org.jspecify.annotations.Nullable;
  * one page at a time.
  */
 public final class AllocationStream implements AutoCloseable {
-    static final long HOLD_SECONDS = 60;
+    static final long SNAPSHOT_TTL_SECONDS = 60;
     /** A page of this size makes a message of about 100 KB. */
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
-    private final Queries queries;
-    private final ReplicaFreshness copies;
+    private final AllocationQueryService queries;
+    private final ReplicaFreshness freshness;
     private final AllocationFilter filter;
     private final List<ReadPosition> asOf;
-    private final Runnable closed;
+    private final Runnable onClose;
     private final long nowMillis;
 
     private @Nullable PageToken next;
-    private @Nullable Held held;
-    private boolean over;
+    private @Nullable PoolSnapshot snapshot;
+    private boolean isClosed;
 
     /** The snapshot from which one pool is read, with the positions taken just before it. */
-    private record Held(int instance, StoreSnapshot rows, Map<Integer, ReadPosition> asOf) {}
+    private record PoolSnapshot(int instance, StoreSnapshot rows, Map<Integer, ReadPosition> asOf) {}
 
     AllocationStream(
-            Queries queries,
-            ReplicaFreshness copies,
+            AllocationQueryService queries,
+            ReplicaFreshness freshness,
             AllocationFilter filter,
             PageToken from,
             List<ReadPosition> asOf,
-            Runnable closed) {
+            Runnable onClose) {
         this.queries = queries;
-        this.copies = copies;
+        this.freshness = freshness;
         this.filter = filter;
         this.next = from;
         this.asOf = asOf;
-        this.closed = closed;
+        this.onClose = onClose;
         this.nowMillis = queries.nowMillis();
     }
 
@@ -71,73 +71,73 @@ public final class AllocationStream implements AutoCloseable {
 
     private synchronized Listing read() {
         PageToken from = next;
-        if (from == null || over) {
+        if (from == null || isClosed) {
             throw new IllegalStateException("The allocation stream is closed or has no more pages.");
         }
         List<PoolEntry> pools = queries.pools(filter, from);
         for (PoolEntry pool : pools) {
             if (Integer.compareUnsigned(pool.instance(), from.instance()) >= 0) {
-                PageToken at = pool.instance() == from.instance() ? from : new PageToken(pool.instance(), 0);
-                return read(pool, at, pool == pools.get(pools.size() - 1));
+                PageToken start = pool.instance() == from.instance() ? from : new PageToken(pool.instance(), 0);
+                return read(pool, start, pool == pools.get(pools.size() - 1));
             }
         }
-        return done(new PageReader.Page(List.of(), null, Set.of()), Map.of());
+        return advance(new PageReader.Page(List.of(), null, Set.of()), Map.of());
     }
 
     private Listing read(PoolEntry pool, PageToken from, boolean isLast) {
-        Held view = view(pool);
-        if (view == null) {
+        PoolSnapshot poolSnapshot = snapshotOf(pool);
+        if (poolSnapshot == null) {
             PageToken after = isLast ? null : new PageToken(pool.instance() + 1, 0);
-            return done(new PageReader.Page(List.of(), after, Set.of()), Map.of());
+            return advance(new PageReader.Page(List.of(), after, Set.of()), Map.of());
         }
-        PageReader reader = new PageReader(filter, nowMillis, segment -> view.rows);
-        PageReader.Page page = reader.read(List.of(pool), from, PAGE);
+        PageReader reader = new PageReader(filter, nowMillis, segment -> poolSnapshot.rows);
+        PageReader.Page page = reader.read(List.of(pool), from, PAGE_SIZE);
         if (page.next() == null) {
-            letGo(view);
+            release(poolSnapshot);
             PageToken after = isLast ? null : new PageToken(pool.instance() + 1, 0);
-            return done(new PageReader.Page(page.holdings(), after, page.segments()), view.asOf);
+            return advance(new PageReader.Page(page.allocations(), after, page.segments()), poolSnapshot.asOf);
         }
-        return done(page, view.asOf);
+        return advance(page, poolSnapshot.asOf);
     }
 
-    private Listing done(PageReader.Page page, Map<Integer, ReadPosition> asOf) {
+    private Listing advance(PageReader.Page page, Map<Integer, ReadPosition> asOf) {
         next = page.next();
         return queries.listing(filter, page, asOf);
     }
 
     /** Returns the pool's snapshot and opens it if needed. Returns null if the local replica has no rows yet. */
-    private @Nullable Held view(PoolEntry pool) {
-        Held before = held;
-        if (before != null && before.instance == pool.instance()) {
-            return before;
+    private @Nullable PoolSnapshot snapshotOf(PoolEntry pool) {
+        PoolSnapshot current = snapshot;
+        if (current != null && current.instance == pool.instance()) {
+            return current;
         }
-        letGo(before);
-        Map<Integer, ReadPosition> asOf = copies.now();
-        StoreSnapshot rows = copies.store().segment(pool.segment()).snapshot();
+        release(current);
+        Map<Integer, ReadPosition> asOf = freshness.positions();
+        StoreSnapshot rows = freshness.store().segment(pool.segment()).snapshot();
         if (rows == null) {
             return null;
         }
-        Held fresh = new Held(pool.instance(), rows, asOf);
-        held = fresh;
-        CompletableFuture.delayedExecutor(HOLD_SECONDS, TimeUnit.SECONDS, Runnable::run)
-                .execute(() -> letGo(fresh));
-        return fresh;
+        PoolSnapshot opened = new PoolSnapshot(pool.instance(), rows, asOf);
+        snapshot = opened;
+        CompletableFuture.delayedExecutor(SNAPSHOT_TTL_SECONDS, TimeUnit.SECONDS, Runnable::run)
+                .execute(() -> release(opened));
+        return opened;
     }
 
-    private synchronized void letGo(@Nullable Held view) {
-        if (view != null && view == held) {
-            held = null;
-            view.rows.close();
+    private synchronized void release(@Nullable PoolSnapshot poolSnapshot) {
+        if (poolSnapshot != null && poolSnapshot == snapshot) {
+            snapshot = null;
+            poolSnapshot.rows.close();
         }
     }
 
     /** Releases the snapshot and the stream's slot. Idempotent. */
     @Override
     public synchronized void close() {
-        if (!over) {
-            over = true;
-            letGo(held);
-            closed.run();
+        if (!isClosed) {
+            isClosed = true;
+            release(snapshot);
+            onClose.run();
         }
     }
 }

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PageReader {
     /** The maximum number of rows to scan for one page. */
-    static final int ROWS_MAX = 16_384;
+    static final int ROWS_PER_PAGE_MAX = 16_384;
     /** The maximum number of pools to scan for one page. The row limit does not bound empty pools. */
-    static final int POOLS_MAX = 256;
+    static final int POOLS_PER_PAGE_MAX = 256;
 
     private final AllocationFilter filter;
     private final long nowMillis;
@@ -47,7 +47,7 @@ final class PageReader {
      *
      * @param next null if this is the last page
      */
-    record Page(List<AllocationView> holdings, @Nullable PageToken next, Set<Integer> segments) {}
+    record Page(List<AllocationView> allocations, @Nullable PageToken next, Set<Integer> segments) {}
 
     /**
      * Reads up to {@code max} allocations. A page that reaches a scan limit is shorter, even if more matches follow.
@@ -56,43 +56,43 @@ final class PageReader {
      */
     Page read(List<PoolEntry> pools, PageToken from, int max) {
         List<AllocationView> found = new ArrayList<>();
-        Set<Integer> read = new TreeSet<>();
-        int rowsLeft = ROWS_MAX;
-        int poolsLeft = POOLS_MAX;
+        Set<Integer> segmentsRead = new TreeSet<>();
+        int rowsLeft = ROWS_PER_PAGE_MAX;
+        int poolsLeft = POOLS_PER_PAGE_MAX;
         for (PoolEntry pool : pools) {
             if (Integer.compareUnsigned(pool.instance(), from.instance()) < 0) {
                 continue;
             }
-            PageToken at = pool.instance() == from.instance() ? from : new PageToken(pool.instance(), 0);
+            PageToken start = pool.instance() == from.instance() ? from : new PageToken(pool.instance(), 0);
             if (poolsLeft-- == 0 || found.size() == max || rowsLeft == 0) {
-                return new Page(found, at, read);
+                return new Page(found, start, segmentsRead);
             }
-            read.add(pool.segment());
+            segmentsRead.add(pool.segment());
             Scan scan = new Scan(pool, segments.apply(pool.segment()), found, max, rowsLeft);
-            PageToken next = scan.from(at.unit());
+            PageToken next = scan.run(start.unit());
             if (next != null) {
-                return new Page(found, next, read);
+                return new Page(found, next, segmentsRead);
             }
-            rowsLeft -= scan.looked;
+            rowsLeft -= scan.rowsScanned;
         }
-        return new Page(found, null, read);
+        return new Page(found, null, segmentsRead);
     }
 
     /** The scan of one pool for one page. */
     private final class Scan {
         private final PoolEntry pool;
         private final Rows rows;
-        private final SegmentPool there;
+        private final SegmentPool segmentPool;
         private final List<AllocationView> found;
         private final int max;
         private final int rowsMax;
-        private int looked;
+        private int rowsScanned;
         private @Nullable PageToken next;
 
         Scan(PoolEntry pool, Rows rows, List<AllocationView> found, int max, int rowsMax) {
             this.pool = pool;
             this.rows = rows;
-            this.there = new SegmentPool(rows, pool);
+            this.segmentPool = new SegmentPool(rows, pool);
             this.found = found;
             this.max = max;
             this.rowsMax = rowsMax;
@@ -100,28 +100,28 @@ final class PageReader {
 
         /** Scans from the unit on. Returns the start of the next page, or null at the end of the pool. */
         @Nullable
-        PageToken from(long unit) {
+        PageToken run(long unit) {
             CutoffsRow cutoffs =
                     CutoffsRow.in(rows, pool.instance()); // must be read before the rows that they apply to
             rows.scan(
                     RowKeys.allocationsOf(pool.instance()),
                     RowKeys.allocation(pool.instance(), unit),
-                    (key, value) -> take(key, value, cutoffs));
+                    (key, value) -> visit(key, value, cutoffs));
             return next;
         }
 
-        private boolean take(byte[] key, byte[] value, CutoffsRow cutoffs) {
+        private boolean visit(byte[] key, byte[] value, CutoffsRow cutoffs) {
             long unit = RowKeys.unit(key);
-            if (found.size() == max || looked == rowsMax) {
+            if (found.size() == max || rowsScanned == rowsMax) {
                 next = new PageToken(pool.instance(), unit);
                 return false;
             }
-            looked++;
-            boolean mayFit = !filter.wantsAttached() || UnitRow.hasAttachment(value);
-            if (mayFit && UnitRow.isAllocation(value)) {
+            rowsScanned++;
+            boolean mayMatch = !filter.requiresAttachment() || UnitRow.hasAttachment(value);
+            if (mayMatch && UnitRow.isAllocation(value)) {
                 AllocationRow row = AllocationRow.decode(value);
-                if (filter.wants(row, nowMillis) && cutoffs.of(row) == null) {
-                    found.add(new AllocationView(row.toAllocation(there.entry(), unit), there.entry()));
+                if (filter.matches(row, nowMillis) && cutoffs.of(row) == null) {
+                    found.add(new AllocationView(row.toAllocation(segmentPool.entry(), unit), segmentPool.entry()));
                 }
             }
             return true;

@@ -19,7 +19,7 @@ record PageToken(int instance, long unit) {
     private static final int HEX = 16;
 
     /** Encodes the token together with the fingerprint of its filter. */
-    String text(int fingerprint) {
+    String encode(int fingerprint) {
         return Integer.toHexString(instance) + "." + Long.toHexString(unit) + "." + Integer.toHexString(fingerprint);
     }
 
@@ -30,17 +30,17 @@ record PageToken(int instance, long unit) {
         }
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
-            throw wrong("The value is not a page token. Pass the token of the previous page.");
+            throw invalid("The value is not a page token. Pass the token of the previous page.");
         }
         if (Integer.parseUnsignedInt(matcher.group(3), HEX) != fingerprint) {
-            throw wrong("The token belongs to a listing with other filters. Repeat those filters, or start without"
+            throw invalid("The token belongs to a listing with other filters. Repeat those filters, or start without"
                     + " a token.");
         }
         int instance = Integer.parseUnsignedInt(matcher.group(1), HEX);
         return new PageToken(instance, Long.parseLong(matcher.group(2), HEX));
     }
 
-    static ProblemException wrong(String why) {
-        return Problem.field("page_token", "%s", why).exception();
+    static ProblemException invalid(String message) {
+        return Problem.field("page_token", "%s", message).exception();
     }
 }

@@ -2,7 +2,7 @@ package io.nexus.api.service.read;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
-import io.nexus.api.service.read.LinearizableReader.Word;
+import io.nexus.api.service.read.LinearizableReader.LeaderResult;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -20,11 +20,11 @@ public final class ConsistencyTokenValidator {
      * Throws if the token's segment is not in the topology. The error is retryable if the segment could exist, because
      * the local topology may be older than the token.
      */
-    public static void requireSegment(@Nullable Token token, ClusterPlan plan) {
-        if (token == null || plan.has(token.stream())) {
+    public static void requireSegment(@Nullable Token token, ClusterPlan topology) {
+        if (token == null || topology.has(token.stream())) {
             return;
         }
-        throw token.stream() < ClusterPlan.streamsMax(plan.segmentCount())
+        throw token.stream() < ClusterPlan.streamsMax(topology.segmentCount())
                 ? Problem.retry(
                                 Reason.STALE_READ,
                                 RETRY_AFTER,
@@ -35,7 +35,7 @@ public final class ConsistencyTokenValidator {
                                 "token",
                                 "The token names segment %d of %d, so it does not belong to this cluster.",
                                 token.stream(),
-                                plan.groupCount() - 1)
+                                topology.groupCount() - 1)
                         .exception();
     }
 
@@ -43,21 +43,21 @@ public final class ConsistencyTokenValidator {
      * Throws unless the leader has the token's write. The leader has every write that was acknowledged before it was
      * asked, so a write that it lacks was either lost in a recovery or never acknowledged.
      */
-    static void requireWrite(@Nullable Token token, Word word) {
-        if (token == null || token.stream() != word.segment() || word.coverage() == Coverage.SATISFIED) {
+    static void requireWrite(@Nullable Token token, LeaderResult result) {
+        if (token == null || token.stream() != result.segment() || result.coverage() == Coverage.SATISFIED) {
             return;
         }
-        if (word.coverage() == Coverage.LOST) {
-            throw lost(token);
+        if (result.coverage() == Coverage.LOST) {
+            throw writeLost(token);
         }
-        if (word.incarnation() >= token.incarnation()) {
+        if (result.incarnation() >= token.incarnation()) {
             throw Problem.field(
                             "token",
                             "The token names write %d of segment %d, but the leader has only reached write %d. Use a"
                                     + " token that this cluster issued.",
                             token.seq(),
                             token.stream(),
-                            word.seq())
+                            result.seq())
                     .exception();
         }
         throw Problem.retry(
@@ -67,11 +67,11 @@ public final class ConsistencyTokenValidator {
                                 + " %d. Retry in a second, or read without the token.",
                         token.incarnation(),
                         token.stream(),
-                        word.incarnation())
+                        result.incarnation())
                 .exception();
     }
 
-    static ProblemException lost(Token token) {
+    static ProblemException writeLost(Token token) {
         return Problem.of(
                         Reason.WRITE_LOST,
                         "Segment %d was rebuilt and may have lost the write that the token names. Read without the"

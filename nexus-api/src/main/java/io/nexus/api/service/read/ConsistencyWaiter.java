@@ -19,6 +19,6 @@ public interface ConsistencyWaiter {
      * @return for each segment that had to be checked with its leader, the local {@link System#nanoTime} as of which
      *     its replica has every acknowledged write
      */
-    CompletableFuture<Map<Integer, Long>> level(
-            ReadConsistency demand, Supplier<Set<Integer>> segments, long deadlineNanos);
+    CompletableFuture<Map<Integer, Long>> awaitConsistency(
+            ReadConsistency consistency, Supplier<Set<Integer>> segments, long deadlineNanos);
 }

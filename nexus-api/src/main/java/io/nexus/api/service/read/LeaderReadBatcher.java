@@ -28,26 +28,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There is one queue for each node and set of segments, so a slow leadership confirmation delays no other segments.
  * Position-only reads have a queue of their own, because many lookups wait for each of them. A queue sends a read at
- * once unless {@value #CALLS_MAX} calls are in flight; the reads that accumulate meanwhile share the next call.
+ * once unless {@value #CALLS_IN_FLIGHT_MAX} calls are in flight; the reads that accumulate meanwhile share the next call.
  *
  * <p>Thread-safe; never blocks. Futures complete on gRPC threads or on the executor.
  */
 final class LeaderReadBatcher {
-    private static final int CALLS_MAX = 4;
+    private static final int CALLS_IN_FLIGHT_MAX = 4;
     /** The leader runs the reads of one call in sequence and returns all results in one message. */
-    private static final int QUESTIONS_MAX = 64;
+    private static final int READS_PER_CALL_MAX = 64;
 
     /** The capacity of each queue. */
-    private static final int WAITING_MAX = 8_192;
+    private static final int QUEUED_READS_MAX = 8_192;
 
     /** A retry would fail with the same status. */
-    private static final Set<Status.Code> FINAL =
+    private static final Set<Status.Code> PERMANENT_FAILURES =
             EnumSet.of(Status.Code.FAILED_PRECONDITION, Status.Code.INVALID_ARGUMENT);
 
     private final Peers peers;
     private final Supplier<String> clusterId;
     private final Executor executor;
-    private final Map<Addressee, Line> lines = new ConcurrentHashMap<>();
+    private final Map<Destination, ReadQueue> queues = new ConcurrentHashMap<>();
 
     /**
      * @param executor runs the continuations of reads that time out
@@ -62,100 +62,100 @@ final class LeaderReadBatcher {
      * The outcome of one read.
      *
      * @param reply null if the read failed
-     * @param why the cause of the failure, as a clause for an error message
-     * @param isFinal whether a retry would fail in the same way
+     * @param failure the cause of the failure, as a clause for an error message
+     * @param isPermanent whether a retry would fail in the same way
      */
-    record Heard(@Nullable OwnerReply reply, String why, boolean isFinal) {
-        private static Heard nothing(String why) {
-            return new Heard(null, why, false);
+    record Result(@Nullable OwnerReply reply, String failure, boolean isPermanent) {
+        private static Result retryable(String failure) {
+            return new Result(null, failure, false);
         }
     }
 
     /** Sends or queues a read. The future never fails: it completes with a failure result after the timeout. */
-    CompletableFuture<Heard> ask(String node, OwnerQuestion question, long nanos) {
-        Waiting asked = new Waiting(question, System.nanoTime() + nanos, new CompletableFuture<>());
-        boolean isOfPosition =
+    CompletableFuture<Result> send(String node, OwnerQuestion question, long timeoutNanos) {
+        PendingRead read = new PendingRead(question, System.nanoTime() + timeoutNanos, new CompletableFuture<>());
+        boolean isPositionOnly =
                 question.getSubscriber().isEmpty() && question.getAddress().isEmpty();
-        Addressee addressee = new Addressee(node, question.getSegmentsList(), isOfPosition);
-        lines.compute(addressee, (key, line) -> (line == null ? new Line() : line).with(asked));
-        call(addressee);
-        Heard late = Heard.nothing("node " + node + " did not answer in time");
-        return asked.heard
-                .completeOnTimeout(late, nanos, TimeUnit.NANOSECONDS)
-                .thenCompose(heard -> heard == late // leave the timer thread that the whole JVM shares
-                        ? CompletableFuture.supplyAsync(() -> late, executor)
-                        : CompletableFuture.completedFuture(heard));
+        Destination destination = new Destination(node, question.getSegmentsList(), isPositionOnly);
+        queues.compute(destination, (key, queue) -> (queue == null ? new ReadQueue() : queue).add(read));
+        startCall(destination);
+        Result timedOut = Result.retryable("node " + node + " did not answer in time");
+        return read.result
+                .completeOnTimeout(timedOut, timeoutNanos, TimeUnit.NANOSECONDS)
+                .thenCompose(result -> result == timedOut // leave the timer thread that the whole JVM shares
+                        ? CompletableFuture.supplyAsync(() -> timedOut, executor)
+                        : CompletableFuture.completedFuture(result));
     }
 
-    private record Addressee(String node, List<Integer> segments, boolean isOfPosition) {}
+    private record Destination(String node, List<Integer> segments, boolean isPositionOnly) {}
 
-    private record Waiting(OwnerQuestion question, long untilNanos, CompletableFuture<Heard> heard) {}
+    private record PendingRead(OwnerQuestion question, long deadlineNanos, CompletableFuture<Result> result) {}
 
     /** The reads for one destination. Modified only inside the map's compute methods, which serialise access. */
-    private static final class Line {
-        private final Queue<Waiting> waiting = new ArrayDeque<>();
-        private int calls;
+    private static final class ReadQueue {
+        private final Queue<PendingRead> waiting = new ArrayDeque<>();
+        private int callsInFlight;
 
-        private Line with(Waiting question) {
-            if (waiting.size() < WAITING_MAX) {
-                waiting.add(question);
+        private ReadQueue add(PendingRead read) {
+            if (waiting.size() < QUEUED_READS_MAX) {
+                waiting.add(read);
             } else {
-                question.heard.complete(Heard.nothing("too many reads are waiting for the leader"));
+                read.result.complete(Result.retryable("too many reads are waiting for the leader"));
             }
             return this;
         }
 
         /** Moves the next batch into the list if a call may start. Drops reads that have already timed out. */
-        private void next(List<Waiting> leaving) {
-            while (calls < CALLS_MAX && leaving.size() < QUESTIONS_MAX && !waiting.isEmpty()) {
-                Waiting question = waiting.remove();
-                if (!question.heard.isDone()) {
-                    leaving.add(question);
+        private void takeBatch(List<PendingRead> batch) {
+            while (callsInFlight < CALLS_IN_FLIGHT_MAX && batch.size() < READS_PER_CALL_MAX && !waiting.isEmpty()) {
+                PendingRead read = waiting.remove();
+                if (!read.result.isDone()) {
+                    batch.add(read);
                 }
             }
-            calls += leaving.isEmpty() ? 0 : 1;
+            callsInFlight += batch.isEmpty() ? 0 : 1;
         }
 
         private boolean isIdle() {
-            return calls == 0 && waiting.isEmpty();
+            return callsInFlight == 0 && waiting.isEmpty();
         }
     }
 
-    private void call(Addressee addressee) {
-        List<Waiting> questions = new ArrayList<>();
-        lines.computeIfPresent(addressee, (key, line) -> {
-            line.next(questions);
-            return line.isIdle() ? null : line;
+    private void startCall(Destination destination) {
+        List<PendingRead> batch = new ArrayList<>();
+        queues.computeIfPresent(destination, (key, queue) -> {
+            queue.takeBatch(batch);
+            return queue.isIdle() ? null : queue;
         });
-        if (questions.isEmpty()) {
+        if (batch.isEmpty()) {
             return;
         }
-        Answers answers = new Answers(addressee, questions);
-        Channel channel = peers.live(addressee.node);
+        ResponseObserver observer = new ResponseObserver(destination, batch);
+        Channel channel = peers.live(destination.node);
         if (channel == null) {
-            answers.ended(Heard.nothing("node " + addressee.node + " left the cluster"));
+            observer.finish(Result.retryable("node " + destination.node + " left the cluster"));
             return;
         }
         OwnerLookupsRequest.Builder request = OwnerLookupsRequest.newBuilder().setClusterId(clusterId.get());
         long now = System.nanoTime();
-        long nanos = 1;
-        for (Waiting question : questions) {
-            request.addQuestions(question.question);
-            nanos = Math.max(nanos, question.untilNanos - now);
+        long timeoutNanos = 1;
+        for (PendingRead read : batch) {
+            request.addQuestions(read.question);
+            timeoutNanos = Math.max(timeoutNanos, read.deadlineNanos - now);
         }
         OwnerReadServiceGrpc.newStub(channel)
-                .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)
-                .ownerLookups(request.build(), answers);
+                .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
+                .ownerLookups(request.build(), observer);
     }
 
-    private final class Answers implements StreamObserver<OwnerLookupsReply> {
-        private final Addressee addressee;
-        private final List<Waiting> questions;
+    private final class ResponseObserver implements StreamObserver<OwnerLookupsReply> {
+        private final Destination destination;
+        private final List<PendingRead> batch;
         private List<OwnerReply> replies = List.of();
 
-        private Answers(Addressee addressee, List<Waiting> questions) {
-            this.addressee = addressee;
-            this.questions = questions;
+        private ResponseObserver(Destination destination, List<PendingRead> batch) {
+            this.destination = destination;
+            this.batch = batch;
         }
 
         @Override
@@ -166,32 +166,32 @@ final class LeaderReadBatcher {
         @Override
         public void onError(Throwable cause) {
             Status.Code code = Status.fromThrowable(cause).getCode();
-            String why = "node " + addressee.node + " did not answer (" + code + ")";
-            ended(new Heard(null, why, FINAL.contains(code)));
+            String failure = "node " + destination.node + " did not answer (" + code + ")";
+            finish(new Result(null, failure, PERMANENT_FAILURES.contains(code)));
         }
 
         @Override
         public void onCompleted() {
-            ended(Heard.nothing("node " + addressee.node + " did not answer"));
+            finish(Result.retryable("node " + destination.node + " did not answer"));
         }
 
         /** Starts the next call and completes the reads of this one; a read without a reply gets {@code failure}. */
-        private void ended(Heard otherwise) {
-            lines.computeIfPresent(addressee, (key, line) -> {
-                line.calls--;
-                return line;
+        private void finish(Result failure) {
+            queues.computeIfPresent(destination, (key, queue) -> {
+                queue.callsInFlight--;
+                return queue;
             });
-            call(addressee); // first, because the continuations below run on this thread
-            for (int i = 0; i < questions.size(); i++) {
-                questions.get(i).heard.complete(i < replies.size() ? heard(replies.get(i)) : otherwise);
+            startCall(destination); // first, because the continuations below run on this thread
+            for (int i = 0; i < batch.size(); i++) {
+                batch.get(i).result.complete(i < replies.size() ? toResult(replies.get(i)) : failure);
             }
         }
 
-        private Heard heard(OwnerReply reply) {
+        private Result toResult(OwnerReply reply) {
             String refusal = reply.getRefusal();
             return refusal.isEmpty()
-                    ? new Heard(reply, "", false)
-                    : new Heard(null, "node " + addressee.node + " rejected the read: " + refusal, true);
+                    ? new Result(reply, "", false)
+                    : new Result(null, "node " + destination.node + " rejected the read: " + refusal, true);
         }
     }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServiceImplBase {
     private final LinearizableReader reader;
-    private final RaftGroupView groups;
+    private final RaftGroupView raftGroups;
     private final Supplier<String> clusterId;
 
     /**
@@ -40,12 +40,12 @@ public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServ
     public LeaderReadEndpoint(
             NodeStore store,
             PoolDirectory directory,
-            RaftGroupView groups,
-            LeadershipCheck proof,
+            RaftGroupView raftGroups,
+            LeadershipCheck leadershipCheck,
             Supplier<String> clusterId,
             Executor executor) {
-        this.reader = new LinearizableReader(new StoreReader(store, directory), groups, proof, executor);
-        this.groups = groups;
+        this.reader = new LinearizableReader(new StoreReader(store, directory), raftGroups, leadershipCheck, executor);
+        this.raftGroups = raftGroups;
         this.clusterId = clusterId;
     }
 
@@ -56,27 +56,27 @@ public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServ
             return;
         }
         List<OwnerReply.Builder> replies = new ArrayList<>(request.getQuestionsCount());
-        List<LinearizableReader.Asked> possible = new ArrayList<>(request.getQuestionsCount());
-        List<OwnerReply.Builder> answered = new ArrayList<>(request.getQuestionsCount());
+        List<LinearizableReader.Request> validReads = new ArrayList<>(request.getQuestionsCount());
+        List<OwnerReply.Builder> validReplies = new ArrayList<>(request.getQuestionsCount());
         for (OwnerQuestion question : request.getQuestionsList()) {
             OwnerReply.Builder reply = OwnerReply.newBuilder();
             replies.add(reply);
             try {
-                possible.add(new LinearizableReader.Asked(
-                        LeaderReadMapper.inquiry(question), new TreeSet<>(question.getSegmentsList())));
-                answered.add(reply);
+                validReads.add(new LinearizableReader.Request(
+                        LeaderReadMapper.toQuery(question), new TreeSet<>(question.getSegmentsList())));
+                validReplies.add(reply);
             } catch (IllegalArgumentException e) {
                 reply.setRefusal(String.valueOf(e.getMessage()));
             }
         }
-        CompletableFuture<?> unused = reader.readAll(possible).whenComplete((words, failure) -> {
-            if (words == null) {
+        CompletableFuture<?> unused = reader.readAll(validReads).whenComplete((results, failure) -> {
+            if (results == null) {
                 fail(responses, Status.UNAVAILABLE.withDescription(String.valueOf(failure)));
                 return;
             }
-            for (int i = 0; i < words.size(); i++) {
-                OwnerReply.Builder reply = answered.get(i);
-                words.get(i).forEach(word -> reply.addAnswers(answer(word)));
+            for (int i = 0; i < results.size(); i++) {
+                OwnerReply.Builder reply = validReplies.get(i);
+                results.get(i).forEach(result -> reply.addAnswers(toMessage(result)));
             }
             OwnerLookupsReply.Builder all = OwnerLookupsReply.newBuilder();
             replies.forEach(all::addReplies);
@@ -85,19 +85,19 @@ public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServ
         });
     }
 
-    private OwnerAnswer answer(LinearizableReader.Word word) {
+    private OwnerAnswer toMessage(LinearizableReader.LeaderResult result) {
         OwnerAnswer.Builder answer = OwnerAnswer.newBuilder()
-                .setSegment(word.segment())
-                .setConfirmed(word.confirmed())
-                .setIncarnation(word.incarnation())
-                .setSeq(word.seq())
-                .setPoolOpen(word.poolOpen())
-                .setCoverage(LeaderReadMapper.coverage(word.coverage()));
-        word.allocations()
+                .setSegment(result.segment())
+                .setConfirmed(result.confirmed())
+                .setIncarnation(result.incarnation())
+                .setSeq(result.seq())
+                .setPoolOpen(result.poolOpen())
+                .setCoverage(LeaderReadMapper.coverage(result.coverage()));
+        result.allocations()
                 .forEach(allocation ->
                         answer.addAllocations(UnsafeByteOperations.unsafeWrap(AllocationCodec.encode(allocation))));
-        @Nullable String owner = groups.leader(word.segment());
-        return (owner == null ? answer : answer.setLeaderHint(owner)).build();
+        @Nullable String leader = raftGroups.leader(result.segment());
+        return (leader == null ? answer : answer.setLeaderHint(leader)).build();
     }
 
     private static void fail(StreamObserver<OwnerLookupsReply> responses, Status status) {

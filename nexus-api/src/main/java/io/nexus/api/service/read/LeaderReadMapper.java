@@ -16,14 +16,14 @@ import java.util.List;
 final class LeaderReadMapper {
     private LeaderReadMapper() {}
 
-    static void put(LookupQuery inquiry, OwnerQuestion.Builder request) {
-        String subscriber = inquiry.subscriber();
-        String space = inquiry.space();
-        Prefix address = inquiry.address();
-        String poolId = inquiry.poolId();
-        Token token = inquiry.token();
+    static void writeQuery(LookupQuery query, OwnerQuestion.Builder request) {
+        String subscriber = query.subscriber();
+        String space = query.space();
+        Prefix address = query.address();
+        String poolId = query.poolId();
+        Token token = query.token();
         if (subscriber != null) {
-            request.setSubscriber(subscriber).setAnySpelling(inquiry.anySpelling());
+            request.setSubscriber(subscriber).setAnySpelling(query.anySpelling());
         }
         if (poolId != null) {
             request.setPoolId(poolId);
@@ -41,11 +41,12 @@ final class LeaderReadMapper {
      *
      * @throws IllegalArgumentException if its address is malformed
      */
-    static LookupQuery inquiry(OwnerQuestion request) {
-        return subject(request).reflecting(Token.decode(request.getToken()).orElse(null));
+    static LookupQuery toQuery(OwnerQuestion request) {
+        return queryWithoutToken(request)
+                .withToken(Token.decode(request.getToken()).orElse(null));
     }
 
-    private static LookupQuery subject(OwnerQuestion request) {
+    private static LookupQuery queryWithoutToken(OwnerQuestion request) {
         ByteString address = request.getAddress();
         if (!address.isEmpty()) {
             return LookupQuery.byAddress(request.getSpace(), prefix(address, request.getPrefixLength()));

@@ -7,7 +7,7 @@ import io.nexus.api.peer.v1.OwnerAnswer;
 import io.nexus.api.peer.v1.OwnerQuestion;
 import io.nexus.api.peer.v1.OwnerReply;
 import io.nexus.api.raft.RaftGroupView;
-import io.nexus.api.service.read.LinearizableReader.Word;
+import io.nexus.api.service.read.LinearizableReader.LeaderResult;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
@@ -28,110 +28,116 @@ import org.jspecify.annotations.Nullable;
  * Sends a query to the leaders of several segments in parallel; the leader may be this node.
  *
  * <p>If a segment has no responsive leader, for example during an election, the query is retried every
- * {@value #PAUSE_MILLIS} ms, for at most four seconds and within the caller's deadline. Thread-safe; never blocks.
+ * {@value #RETRY_DELAY_MILLIS} ms, for at most four seconds and within the caller's deadline. Thread-safe; never blocks.
  */
 final class LeaderReads {
-    private static final int PAUSE_MILLIS = 150;
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
-    private static final long CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1_200);
+    private static final int RETRY_DELAY_MILLIS = 150;
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(RETRY_DELAY_MILLIS);
+    private static final long TOTAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
+    private static final long CALL_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_200);
     /** Retries end this long before the caller's deadline, so that the caller still receives the reason. */
-    private static final long SPARE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long DEADLINE_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final int ATTEMPTS_MAX = 30;
     /** The maximum number of retries that wait at once. A read beyond that fails immediately. */
-    private static final int PAUSES_MAX = 1_024;
+    private static final int WAITING_RETRIES_MAX = 1_024;
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Peers peers;
-    private final RaftGroupView groups;
-    private final LinearizableReader self;
-    private final LeaderReadBatcher calls;
+    private final RaftGroupView raftGroups;
+    private final LinearizableReader localReader;
+    private final LeaderReadBatcher batcher;
     private final Executor executor;
-    private final AtomicInteger pauses = new AtomicInteger();
+    private final AtomicInteger waitingRetries = new AtomicInteger();
 
     /**
      * @param executor runs the retries; if it rejects one, the read fails with that exception
      */
     LeaderReads(
-            Peers peers, RaftGroupView groups, LinearizableReader self, Supplier<String> clusterId, Executor executor) {
+            Peers peers,
+            RaftGroupView raftGroups,
+            LinearizableReader localReader,
+            Supplier<String> clusterId,
+            Executor executor) {
         this.peers = peers;
-        this.groups = groups;
-        this.self = self;
-        this.calls = new LeaderReadBatcher(peers, clusterId, executor);
+        this.raftGroups = raftGroups;
+        this.localReader = localReader;
+        this.batcher = new LeaderReadBatcher(peers, clusterId, executor);
         this.executor = executor;
     }
 
     /**
-     * @param otherwise the reason to fail with if a leader is unreachable
+     * @param failureReason the reason to fail with if a leader is unreachable
      */
-    record Question(LookupQuery inquiry, Reason otherwise, long deadlineNanos) {}
+    record Request(LookupQuery query, Reason failureReason, long deadlineNanos) {}
 
     /** Returns one confirmed result for each segment, or fails with the request's failure reason. */
-    CompletableFuture<List<Word>> ask(Question question, Set<Integer> segments) {
-        return new Asking(question, false).askOwners(segments, 1);
+    CompletableFuture<List<LeaderResult>> readAll(Request request, Set<Integer> segments) {
+        return new Operation(request, false).attempt(segments, 1);
     }
 
-    /** Like {@link #ask}, but omits the segments whose leaders are unreachable. */
-    CompletableFuture<List<Word>> askWhoAnswers(Question question, Set<Integer> segments) {
-        return new Asking(question, true).askOwners(segments, 1);
+    /** Like {@link #readAll}, but omits the segments whose leaders are unreachable. */
+    CompletableFuture<List<LeaderResult>> readAvailable(Request request, Set<Integer> segments) {
+        return new Operation(request, true).attempt(segments, 1);
     }
 
     /**
      * The response of one node.
      *
      * @param hints by segment, the leader that the node knows
-     * @param why the explanation for any unconfirmed result, as a clause for an error message
+     * @param failureCause the explanation for any unconfirmed result, as a clause for an error message
      */
-    private record Reply(List<Word> words, Map<Integer, String> hints, String why) {
-        static Reply none(Set<Integer> segments, String why) {
-            return new Reply(segments.stream().map(Word::unconfirmed).toList(), Map.of(), why);
+    private record NodeResponse(List<LeaderResult> results, Map<Integer, String> hints, String failureCause) {
+        static NodeResponse unconfirmed(Set<Integer> segments, String failureCause) {
+            return new NodeResponse(
+                    segments.stream().map(LeaderResult::unconfirmed).toList(), Map.of(), failureCause);
         }
     }
 
     /** One read in flight. Each of its segments is in only one attempt at a time. */
-    private final class Asking {
-        private final Question question;
-        private final boolean isPartEnough;
+    private final class Operation {
+        private final Request request;
+        private final boolean allowsPartialResult;
         private final long untilNanos;
 
-        private Asking(Question question, boolean isPartEnough) {
+        private Operation(Request request, boolean allowsPartialResult) {
             long now = System.nanoTime();
-            this.question = question;
-            this.isPartEnough = isPartEnough;
-            this.untilNanos = now + Math.min(PATIENCE_NANOS, question.deadlineNanos - now - SPARE_NANOS);
+            this.request = request;
+            this.allowsPartialResult = allowsPartialResult;
+            this.untilNanos = now + Math.min(TOTAL_TIMEOUT_NANOS, request.deadlineNanos - now - DEADLINE_MARGIN_NANOS);
         }
 
-        private CompletableFuture<List<Word>> askOwners(Set<Integer> segments, int attempt) {
-            Map<Integer, String> owners = new TreeMap<>();
-            Set<Integer> open = new TreeSet<>();
+        private CompletableFuture<List<LeaderResult>> attempt(Set<Integer> segments, int attempt) {
+            Map<Integer, String> leaders = new TreeMap<>();
+            Set<Integer> remaining = new TreeSet<>();
             for (int segment : segments) {
-                @Nullable String owner = groups.leader(segment);
-                if (owner == null) {
-                    open.add(segment);
+                @Nullable String leader = raftGroups.leader(segment);
+                if (leader == null) {
+                    remaining.add(segment);
                 } else {
-                    owners.put(segment, owner);
+                    leaders.put(segment, leader);
                 }
             }
-            CompletableFuture<List<Word>> words = askNodes(owners, true, attempt);
-            return open.isEmpty()
-                    ? words
-                    : and(words, askLater(open, "the segment has no leader at the moment", attempt));
+            CompletableFuture<List<LeaderResult>> results = sendToNodes(leaders, true, attempt);
+            return remaining.isEmpty()
+                    ? results
+                    : combine(results, retryLater(remaining, "the segment has no leader at the moment", attempt));
         }
 
         /**
-         * @param follow whether to follow a leader hint in the response without a delay
+         * @param followHints whether to follow a leader hint in the response without a delay
          */
-        private CompletableFuture<List<Word>> askNodes(Map<Integer, String> owners, boolean follow, int attempt) {
+        private CompletableFuture<List<LeaderResult>> sendToNodes(
+                Map<Integer, String> leaders, boolean followHints, int attempt) {
             Map<String, Set<Integer>> byNode = new TreeMap<>();
-            owners.forEach((segment, node) ->
+            leaders.forEach((segment, node) ->
                     byNode.computeIfAbsent(node, n -> new TreeSet<>()).add(segment));
-            CompletableFuture<List<Word>> all = CompletableFuture.completedFuture(List.of());
-            for (Map.Entry<String, Set<Integer>> one : byNode.entrySet()) {
-                CompletableFuture<List<Word>> words = askNode(question, one.getKey(), one.getValue())
-                        .thenCompose(reply -> completed(one.getKey(), reply, follow, attempt));
-                all = and(all, words);
+            CompletableFuture<List<LeaderResult>> all = CompletableFuture.completedFuture(List.of());
+            for (Map.Entry<String, Set<Integer>> entry : byNode.entrySet()) {
+                CompletableFuture<List<LeaderResult>> results = sendToNode(request, entry.getKey(), entry.getValue())
+                        .thenCompose(reply -> onResponse(entry.getKey(), reply, followHints, attempt));
+                all = combine(all, results);
             }
             return all;
         }
@@ -139,81 +145,88 @@ final class LeaderReads {
         /**
          * Keeps the confirmed results and retries the others: at once if another leader is known, else after a delay.
          */
-        private CompletableFuture<List<Word>> completed(String asked, Reply reply, boolean follow, int attempt) {
-            List<Word> confirmed = new ArrayList<>();
-            Map<Integer, String> elsewhere = new TreeMap<>();
-            Set<Integer> open = new TreeSet<>();
-            for (Word word : reply.words) {
-                @Nullable String next = reply.hints.getOrDefault(word.segment(), groups.leader(word.segment()));
-                if (word.confirmed()) {
-                    confirmed.add(word);
-                } else if (follow && next != null && !next.equals(asked)) {
-                    elsewhere.put(word.segment(), next);
+        private CompletableFuture<List<LeaderResult>> onResponse(
+                String node, NodeResponse reply, boolean followHints, int attempt) {
+            List<LeaderResult> confirmed = new ArrayList<>();
+            Map<Integer, String> redirected = new TreeMap<>();
+            Set<Integer> remaining = new TreeSet<>();
+            for (LeaderResult result : reply.results) {
+                @Nullable String next = reply.hints.getOrDefault(result.segment(), raftGroups.leader(result.segment()));
+                if (result.confirmed()) {
+                    confirmed.add(result);
+                } else if (followHints && next != null && !next.equals(node)) {
+                    redirected.put(result.segment(), next);
                 } else {
-                    open.add(word.segment());
+                    remaining.add(result.segment());
                 }
             }
-            CompletableFuture<List<Word>> all = CompletableFuture.completedFuture(confirmed);
-            if (!elsewhere.isEmpty()) {
-                all = and(all, askNodes(elsewhere, false, attempt));
+            CompletableFuture<List<LeaderResult>> all = CompletableFuture.completedFuture(confirmed);
+            if (!redirected.isEmpty()) {
+                all = combine(all, sendToNodes(redirected, false, attempt));
             }
-            return open.isEmpty() ? all : and(all, askLater(open, reply.why, attempt));
+            return remaining.isEmpty() ? all : combine(all, retryLater(remaining, reply.failureCause, attempt));
         }
 
-        private CompletableFuture<List<Word>> and(
-                CompletableFuture<List<Word>> words, CompletableFuture<List<Word>> further) {
-            return words.thenCombine(
-                    isPartEnough ? further.exceptionally(failure -> List.of()) : further, LeaderReads::joined);
+        private CompletableFuture<List<LeaderResult>> combine(
+                CompletableFuture<List<LeaderResult>> results, CompletableFuture<List<LeaderResult>> more) {
+            return results.thenCombine(
+                    allowsPartialResult ? more.exceptionally(failure -> List.of()) : more, LeaderReads::concat);
         }
 
-        private CompletableFuture<List<Word>> askLater(Set<Integer> open, String why, int attempt) {
-            boolean inTime = System.nanoTime() + PAUSE_NANOS - untilNanos <= 0 && attempt < ATTEMPTS_MAX;
-            if (!inTime || pauses.getAndUpdate(n -> Math.min(n + 1, PAUSES_MAX)) == PAUSES_MAX) {
-                int segment = open.iterator().next();
-                return CompletableFuture.failedFuture(unreachable(question, segment, why));
+        private CompletableFuture<List<LeaderResult>> retryLater(
+                Set<Integer> remaining, String failureCause, int attempt) {
+            boolean inTime = System.nanoTime() + RETRY_DELAY_NANOS - untilNanos <= 0 && attempt < ATTEMPTS_MAX;
+            if (!inTime
+                    || waitingRetries.getAndUpdate(n -> Math.min(n + 1, WAITING_RETRIES_MAX)) == WAITING_RETRIES_MAX) {
+                int segment = remaining.iterator().next();
+                return CompletableFuture.failedFuture(unreachable(request, segment, failureCause));
             }
             return new CompletableFuture<Boolean>()
-                    .completeOnTimeout(true, PAUSE_NANOS, TimeUnit.NANOSECONDS)
-                    .whenComplete((over, failure) -> pauses.decrementAndGet())
-                    .thenComposeAsync(over -> askOwners(open, attempt + 1), executor);
+                    .completeOnTimeout(true, RETRY_DELAY_NANOS, TimeUnit.NANOSECONDS)
+                    .whenComplete((elapsed, failure) -> waitingRetries.decrementAndGet())
+                    .thenComposeAsync(elapsed -> attempt(remaining, attempt + 1), executor);
         }
     }
 
-    private CompletableFuture<Reply> askNode(Question question, String node, Set<Integer> segments) {
-        String unproven = "node " + node + " could not confirm its leadership, or the segment is still recovering";
+    private CompletableFuture<NodeResponse> sendToNode(Request request, String node, Set<Integer> segments) {
+        String unconfirmedCause =
+                "node " + node + " could not confirm its leadership, or the segment is still recovering";
         if (node.equals(peers.selfId())) {
-            return self.read(question.inquiry, segments).thenApply(words -> new Reply(words, Map.of(), unproven));
+            return localReader
+                    .read(request.query, segments)
+                    .thenApply(results -> new NodeResponse(results, Map.of(), unconfirmedCause));
         }
-        OwnerQuestion.Builder asked = OwnerQuestion.newBuilder().addAllSegments(segments);
-        LeaderReadMapper.put(question.inquiry, asked);
-        return calls.ask(node, asked.build(), callNanos(question.deadlineNanos - System.nanoTime()))
-                .thenApply(heard -> {
-                    if (heard.isFinal()) {
-                        throw unreachable(question, segments.iterator().next(), heard.why());
+        OwnerQuestion.Builder message = OwnerQuestion.newBuilder().addAllSegments(segments);
+        LeaderReadMapper.writeQuery(request.query, message);
+        return batcher.send(node, message.build(), callTimeoutNanos(request.deadlineNanos - System.nanoTime()))
+                .thenApply(outcome -> {
+                    if (outcome.isPermanent()) {
+                        throw unreachable(request, segments.iterator().next(), outcome.failure());
                     }
-                    if (heard.reply() == null) {
-                        return Reply.none(segments, heard.why());
+                    if (outcome.reply() == null) {
+                        return NodeResponse.unconfirmed(segments, outcome.failure());
                     }
                     try {
-                        return read(heard.reply(), question, segments, unproven);
+                        return decode(outcome.reply(), request, segments, unconfirmedCause);
                     } catch (RuntimeException e) {
-                        return Reply.none(segments, "the response of node " + node + " is malformed");
+                        return NodeResponse.unconfirmed(segments, "the response of node " + node + " is malformed");
                     }
                 });
     }
 
     /** Decodes a reply. A segment that it omits counts as unconfirmed. */
-    private static Reply read(OwnerReply reply, Question question, Set<Integer> segments, String unproven) {
-        Map<Integer, Word> words = new TreeMap<>();
+    private static NodeResponse decode(
+            OwnerReply reply, Request request, Set<Integer> segments, String unconfirmedCause) {
+        Map<Integer, LeaderResult> results = new TreeMap<>();
         Map<Integer, String> hints = new TreeMap<>();
-        segments.forEach(segment -> words.put(segment, Word.unconfirmed(segment)));
+        segments.forEach(segment -> results.put(segment, LeaderResult.unconfirmed(segment)));
         for (OwnerAnswer answer : reply.getAnswersList()) {
             List<Allocation> allocations = LeaderReadMapper.allocations(answer).stream()
-                    .filter(question.inquiry::wants)
+                    .filter(request.query::matchesPool)
                     .toList();
-            words.replace(
+            results.replace(
                     answer.getSegment(),
-                    new Word(
+                    new LeaderResult(
                             answer.getSegment(),
                             answer.getConfirmed(),
                             allocations,
@@ -225,28 +238,29 @@ final class LeaderReads {
                 hints.put(answer.getSegment(), answer.getLeaderHint());
             }
         }
-        return new Reply(List.copyOf(words.values()), hints, unproven);
+        return new NodeResponse(List.copyOf(results.values()), hints, unconfirmedCause);
     }
 
-    private static long callNanos(long leftNanos) {
-        long left = leftNanos > 2 * SPARE_NANOS ? leftNanos - SPARE_NANOS : leftNanos;
-        return Math.max(1, Math.min(CALL_NANOS, left));
+    private static long callTimeoutNanos(long remainingNanos) {
+        long usableNanos =
+                remainingNanos > 2 * DEADLINE_MARGIN_NANOS ? remainingNanos - DEADLINE_MARGIN_NANOS : remainingNanos;
+        return Math.max(1, Math.min(CALL_TIMEOUT_NANOS, usableNanos));
     }
 
-    private static List<Word> joined(List<Word> one, List<Word> other) {
-        List<Word> all = new ArrayList<>(one);
-        all.addAll(other);
+    private static List<LeaderResult> concat(List<LeaderResult> first, List<LeaderResult> second) {
+        List<LeaderResult> all = new ArrayList<>(first);
+        all.addAll(second);
         return all;
     }
 
-    private static ProblemException unreachable(Question question, int segment, String why) {
+    private static ProblemException unreachable(Request request, int segment, String failureCause) {
         return Problem.retry(
-                        question.otherwise,
+                        request.failureReason,
                         RETRY_AFTER,
                         "Only the leader of segment %d can answer this read, and it is unavailable: %s. Retry in a"
                                 + " second, or use another node.",
                         segment,
-                        why)
+                        failureCause)
                 .exception();
     }
 }

@@ -26,13 +26,14 @@ final class LinearizableReader {
     private static final Logger LOG = LoggerFactory.getLogger(LinearizableReader.class);
 
     private final StoreReader reader;
-    private final RaftGroupView groups;
+    private final RaftGroupView raftGroups;
     private final LeadershipCheck leadershipCheck;
     private final Executor executor;
 
-    LinearizableReader(StoreReader reader, RaftGroupView groups, LeadershipCheck leadershipCheck, Executor executor) {
+    LinearizableReader(
+            StoreReader reader, RaftGroupView raftGroups, LeadershipCheck leadershipCheck, Executor executor) {
         this.reader = reader;
-        this.groups = groups;
+        this.raftGroups = raftGroups;
         this.leadershipCheck = leadershipCheck;
         this.executor = executor;
     }
@@ -45,7 +46,7 @@ final class LinearizableReader {
      * @param poolOpen whether the queried pool, or a pool that contains the queried address, is open in this segment
      * @param coverage whether the segment has the write of the query's token, if the token belongs to it
      */
-    record Word(
+    record LeaderResult(
             int segment,
             boolean confirmed,
             List<Allocation> allocations,
@@ -53,34 +54,36 @@ final class LinearizableReader {
             long seq,
             boolean poolOpen,
             Coverage coverage) {
-        static Word unconfirmed(int segment) {
-            return new Word(segment, false, List.of(), 0, 0, false, Coverage.NOT_YET);
+        static LeaderResult unconfirmed(int segment) {
+            return new LeaderResult(segment, false, List.of(), 0, 0, false, Coverage.NOT_YET);
         }
     }
 
     /** A query and the segments to run it on. */
-    record Asked(LookupQuery inquiry, Set<Integer> segments) {}
+    record Request(LookupQuery query, Set<Integer> segments) {}
 
     /** Returns one result for each segment. */
-    CompletableFuture<List<Word>> read(LookupQuery inquiry, Set<Integer> segments) {
-        return afterProof(segments, proven -> words(new Asked(inquiry, segments), proven));
+    CompletableFuture<List<LeaderResult>> read(LookupQuery query, Set<Integer> segments) {
+        return afterConfirmation(segments, led -> readSegments(new Request(query, segments), led));
     }
 
     /**
      * Runs several reads after one leadership confirmation, and returns their results in order. A read that throws
      * yields an empty list and does not affect the others.
      */
-    CompletableFuture<List<List<Word>>> readAll(List<Asked> all) {
+    CompletableFuture<List<List<LeaderResult>>> readAll(List<Request> all) {
         Set<Integer> segments = new TreeSet<>();
-        all.forEach(asked -> segments.addAll(asked.segments));
-        return afterProof(
+        all.forEach(request -> segments.addAll(request.segments));
+        return afterConfirmation(
                 segments,
-                proven -> all.stream().map(asked -> wordsOrNone(asked, proven)).toList());
+                led -> all.stream()
+                        .map(request -> readSegmentsOrEmpty(request, led))
+                        .toList());
     }
 
-    private List<Word> wordsOrNone(Asked asked, Set<Integer> proven) {
+    private List<LeaderResult> readSegmentsOrEmpty(Request request, Set<Integer> led) {
         try {
-            return words(asked, proven);
+            return readSegments(request, led);
         } catch (RuntimeException e) {
             LOG.atWarn().setCause(e).log("Failed to serve a lookup for another node");
             return List.of();
@@ -90,63 +93,63 @@ final class LinearizableReader {
     /**
      * @param read receives the segments whose leadership was confirmed
      */
-    private <T> CompletableFuture<T> afterProof(Set<Integer> segments, Function<Set<Integer>, T> read) {
-        Map<Integer, CompletableFuture<Boolean>> proofs = new HashMap<>();
-        segments.forEach(segment -> proofs.put(segment, prove(segment)));
-        return CompletableFuture.allOf(proofs.values().toArray(CompletableFuture[]::new))
-                .thenApplyAsync(done -> read.apply(proven(proofs)), executor);
+    private <T> CompletableFuture<T> afterConfirmation(Set<Integer> segments, Function<Set<Integer>, T> read) {
+        Map<Integer, CompletableFuture<Boolean>> confirmations = new HashMap<>();
+        segments.forEach(segment -> confirmations.put(segment, confirmLeadership(segment)));
+        return CompletableFuture.allOf(confirmations.values().toArray(CompletableFuture[]::new))
+                .thenApplyAsync(done -> read.apply(confirmedSegments(confirmations)), executor);
     }
 
-    private CompletableFuture<Boolean> prove(int segment) {
-        return groups.group(segment).leaderReady()
+    private CompletableFuture<Boolean> confirmLeadership(int segment) {
+        return raftGroups.group(segment).leaderReady()
                 ? leadershipCheck.confirm(segment)
                 : CompletableFuture.completedFuture(false);
     }
 
-    private static Set<Integer> proven(Map<Integer, CompletableFuture<Boolean>> proofs) {
-        Set<Integer> proven = new HashSet<>();
-        proofs.forEach((segment, confirmation) -> {
+    private static Set<Integer> confirmedSegments(Map<Integer, CompletableFuture<Boolean>> confirmations) {
+        Set<Integer> led = new HashSet<>();
+        confirmations.forEach((segment, confirmation) -> {
             if (confirmation.join()) {
-                proven.add(segment);
+                led.add(segment);
             }
         });
-        return proven;
+        return led;
     }
 
-    private List<Word> words(Asked asked, Set<Integer> proven) {
-        LookupQuery inquiry = asked.inquiry;
+    private List<LeaderResult> readSegments(Request request, Set<Integer> led) {
+        LookupQuery query = request.query;
         Set<Integer> confirmed = new TreeSet<>();
-        Set<Integer> unsettled = new HashSet<>();
+        Set<Integer> recovering = new HashSet<>();
         Map<Integer, Position> positions = new HashMap<>();
-        for (int segment : asked.segments) {
-            boolean isSettled = reader.isSettled(
+        for (int segment : request.segments) {
+            boolean isRecovered = reader.isRecovered(
                     segment); // before the position, so that the position covers every recovered allocation
             Position position = reader.position(segment);
-            if (proven.contains(segment) && position != null) {
+            if (led.contains(segment) && position != null) {
                 confirmed.add(segment);
                 positions.put(segment, position); // before the rows, so that they are at least this new
-                if (!isSettled) {
-                    unsettled.add(segment);
+                if (!isRecovered) {
+                    recovering.add(segment);
                 }
             }
         }
-        Map<Integer, List<Allocation>> found = reader.read(inquiry, confirmed);
-        List<Word> words = new ArrayList<>();
-        for (int segment : asked.segments) {
+        Map<Integer, List<Allocation>> found = reader.read(query, confirmed);
+        List<LeaderResult> results = new ArrayList<>();
+        for (int segment : request.segments) {
             Position position = positions.get(segment);
             List<Allocation> allocations = found.getOrDefault(segment, List.of());
-            words.add(
-                    position == null || (allocations.isEmpty() && unsettled.contains(segment))
-                            ? Word.unconfirmed(segment)
-                            : new Word(
+            results.add(
+                    position == null || (allocations.isEmpty() && recovering.contains(segment))
+                            ? LeaderResult.unconfirmed(segment)
+                            : new LeaderResult(
                                     segment,
                                     true,
                                     allocations,
                                     position.incarnation(),
                                     position.seq(),
-                                    reader.poolOpen(inquiry, segment),
-                                    reader.coverage(inquiry, position)));
+                                    reader.isPoolOpen(query, segment),
+                                    reader.coverage(query, position)));
         }
-        return words;
+        return results;
     }
 }

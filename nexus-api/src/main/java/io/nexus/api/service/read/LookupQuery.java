@@ -35,12 +35,12 @@ public record LookupQuery(
         return new LookupQuery(null, false, null, space, address, null);
     }
 
-    public LookupQuery reflecting(@Nullable Token write) {
-        return new LookupQuery(subscriber, anySpelling, poolId, space, address, write);
+    public LookupQuery withToken(@Nullable Token newToken) {
+        return new LookupQuery(subscriber, anySpelling, poolId, space, address, newToken);
     }
 
     /** Returns whether an allocation that another node returned belongs to the queried pool. */
-    boolean wants(Allocation allocation) {
+    boolean matchesPool(Allocation allocation) {
         return poolId == null || poolId.equals(allocation.poolId());
     }
 }

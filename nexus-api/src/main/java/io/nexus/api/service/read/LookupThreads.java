@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe.
  */
 public final class LookupThreads implements Executor, AutoCloseable {
-    private static final int QUEUE_MAX = 4_096;
+    private static final int QUEUED_TASKS_MAX = 4_096;
     private static final long IDLE_TIMEOUT_SECONDS = 60;
-    private static final long CLOSE_SECONDS = 5;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final ThreadPoolExecutor pool;
 
@@ -29,13 +29,13 @@ public final class LookupThreads implements Executor, AutoCloseable {
     /** Creates a pool of at most {@code threads} threads, which must be at least 1. */
     public LookupThreads(int threads) {
         Threads factory = Threads.daemons("lookup");
-        pool = factory.fixedPool(threads, new LinkedBlockingQueue<>(QUEUE_MAX));
+        pool = factory.fixedPool(threads, new LinkedBlockingQueue<>(QUEUED_TASKS_MAX));
         pool.setThreadFactory(worker -> factory.newThread(() -> {
             isPoolThread.set(true);
             worker.run();
         }));
         pool.setKeepAliveTime(IDLE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        pool.setRejectedExecutionHandler((task, full) -> {
+        pool.setRejectedExecutionHandler((task, executor) -> {
             throw Problem.retry(
                             Reason.OVERLOADED,
                             Duration.ofSeconds(1),
@@ -59,7 +59,7 @@ public final class LookupThreads implements Executor, AutoCloseable {
     public void close() {
         pool.shutdown();
         try {
-            if (!pool.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+            if (!pool.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 pool.shutdownNow();
             }
         } catch (InterruptedException e) {

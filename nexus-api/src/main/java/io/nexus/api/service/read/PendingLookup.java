@@ -4,7 +4,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.read.LinearizableReader.Word;
+import io.nexus.api.service.read.LinearizableReader.LeaderResult;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Reason;
 import java.util.Map;
@@ -75,7 +75,7 @@ final class PendingLookup {
             ReadConsistency consistency,
             long deadlineNanos) {
         this.context = context;
-        this.query = query.reflecting(consistency.token());
+        this.query = query.withToken(consistency.token());
         this.segments = segments;
         this.allSegments = allSegments;
         this.consistency = consistency;
@@ -83,7 +83,7 @@ final class PendingLookup {
     }
 
     CompletableFuture<LookupResult> start() {
-        Set<Integer> fromLeaders = consistency.owner() ? segments : Set.of();
+        Set<Integer> fromLeaders = consistency.linearizable() ? segments : Set.of();
         Token token = consistency.token();
         if (token == null || !segments.contains(token.stream())) {
             return CompletableFuture.completedFuture(fromLeaders).thenComposeAsync(this::read, context.executor);
@@ -106,7 +106,7 @@ final class PendingLookup {
         if (required.isEmpty() && context.replicas.areIntact(segments)) {
             reads = readLocal(segments);
             boolean skipBarrier = hasAllocations(reads)
-                    || consistency.strict()
+                    || consistency.isStrict()
                     || deadlineNanos - System.nanoTime() < SHARED_BARRIER_MIN_NANOS;
             // Many lookups share one barrier, so a miss costs the leaders less than a query of its own would.
             return skipBarrier
@@ -121,7 +121,7 @@ final class PendingLookup {
         if (fromLeaders.isEmpty()) {
             return finishOrAskLeaders();
         }
-        Map<Integer, SegmentRead> fallback = consistency.strict() ? Map.of() : readLocal(segments);
+        Map<Integer, SegmentRead> fallback = consistency.isStrict() ? Map.of() : readLocal(segments);
         boolean hasFallback = hasAllocations(fallback);
         return askLeaders(
                         fromLeaders,
@@ -142,7 +142,8 @@ final class PendingLookup {
     private CompletableFuture<LookupResult> readAfterBarrier(Map<Integer, Long> caughtUpAt) {
         if (context.replicas.areIntact(segments)) {
             reads = readLocal(segments);
-            boolean isOpen = caughtUpAt.keySet().stream().anyMatch(segment -> context.reader.poolOpen(query, segment));
+            boolean isOpen =
+                    caughtUpAt.keySet().stream().anyMatch(segment -> context.reader.isPoolOpen(query, segment));
             if (context.replicas.areIntact(segments)) { // a replica may have become suspect during the read
                 caughtUpAt.forEach(
                         (segment, nanos) -> reads.computeIfPresent(segment, (key, read) -> read.caughtUpAt(nanos)));
@@ -182,7 +183,7 @@ final class PendingLookup {
             needed.addAll(allSegments);
             needed.addAll(isCatalogueConfirmed ? context.reader.segments() : Set.of());
             needed.removeAll(confirmed);
-            if (needed.isEmpty() && !isCatalogueConfirmed && ReplicaFreshness.isCatalogueOld(context.cluster)) {
+            if (needed.isEmpty() && !isCatalogueConfirmed && ReplicaFreshness.isCatalogueStale(context.cluster)) {
                 needed.add(META_SEGMENT); // the catalogue may list a segment that this node does not know yet
             }
         }
@@ -194,10 +195,10 @@ final class PendingLookup {
         long now = System.nanoTime();
         long untilNanos = now + Math.min(deadlineNanos - now, timeoutNanos);
         return context.leaders
-                .ask(new LeaderReads.Question(query, failureReason, untilNanos), targets)
+                .readAll(new LeaderReads.Request(query, failureReason, untilNanos), targets)
                 .thenCompose(context.barrier::awaitCatalogue)
                 .thenAccept(results -> {
-                    for (Word result : results) {
+                    for (LeaderResult result : results) {
                         ConsistencyTokenValidator.requireWrite(consistency.token(), result);
                         reads.put(result.segment(), SegmentRead.ofLeader(result, now));
                         poolOpen |= result.poolOpen();
@@ -206,7 +207,7 @@ final class PendingLookup {
     }
 
     private Map<Integer, SegmentRead> readLocal(Set<Integer> targets) {
-        return context.replicas.read(query, targets, consistency.strict());
+        return context.replicas.read(query, targets, consistency.isStrict());
     }
 
     private Set<Integer> segmentsWhere(Predicate<SegmentRead> condition) {

@@ -5,7 +5,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.ReadConsistency;
-import io.nexus.api.service.read.LinearizableReader.Word;
+import io.nexus.api.service.read.LinearizableReader.LeaderResult;
 import io.nexus.crdt.Branches.Coverage;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Reason;
@@ -65,13 +65,13 @@ final class ReadBarrier {
 
     /** Returns the reason with which a read fails if it needs a leader and cannot reach it. */
     static Reason failureReason(ReadConsistency consistency) {
-        return consistency.strict() && !consistency.owner() ? Reason.STALE_READ : Reason.OWNER_UNREACHABLE;
+        return consistency.isStrict() && !consistency.linearizable() ? Reason.STALE_READ : Reason.OWNER_UNREACHABLE;
     }
 
     /**
      * Catches up the replicas, including the catalogue's, that do not meet the requirement. Fails if one cannot.
      *
-     * @param segments see {@link ConsistencyWaiter#level}
+     * @param segments see {@link ConsistencyWaiter#awaitConsistency}
      * @param caughtUpAt the result of an earlier barrier of the same request
      */
     CompletableFuture<Map<Integer, Long>> require(
@@ -90,7 +90,7 @@ final class ReadBarrier {
 
     /** Joins a brief best-effort barrier that concurrent lookups of the same segments share. */
     CompletableFuture<Map<Integer, Long>> shared(Set<Integer> segments) {
-        return batcher.of(segments);
+        return batcher.join(segments);
     }
 
     /**
@@ -103,12 +103,13 @@ final class ReadBarrier {
             ReadConsistency consistency,
             long deadlineNanos,
             Function<Boolean, CompletableFuture<T>> next) {
-        long timeoutNanos = consistency.owner() ? 0 : Math.min(WRITE_TIMEOUT_NANOS, deadlineNanos - System.nanoTime());
+        long timeoutNanos =
+                consistency.linearizable() ? 0 : Math.min(WRITE_TIMEOUT_NANOS, deadlineNanos - System.nanoTime());
         return waiters.await(token, timeoutNanos)
                 .thenComposeAsync(
                         coverage -> {
                             if (coverage == Coverage.LOST) {
-                                throw ConsistencyTokenValidator.lost(token);
+                                throw ConsistencyTokenValidator.writeLost(token);
                             }
                             return next.apply(coverage == Coverage.SATISFIED);
                         },
@@ -116,8 +117,8 @@ final class ReadBarrier {
     }
 
     /** If the results include the meta group's, waits until the local catalogue has reached that position. */
-    CompletableFuture<List<Word>> awaitCatalogue(List<Word> results) {
-        for (Word result : results) {
+    CompletableFuture<List<LeaderResult>> awaitCatalogue(List<LeaderResult> results) {
+        for (LeaderResult result : results) {
             if (result.segment() == META_SEGMENT) {
                 return awaitPosition(result, WRITE_TIMEOUT_NANOS)
                         .thenApplyAsync(
@@ -155,15 +156,15 @@ final class ReadBarrier {
 
     /** Returns the segments whose leaders respond and whose replicas catch up in time. Never fails. */
     private CompletableFuture<Set<Integer>> tryCatchUp(LookupQuery query, Set<Integer> segments, long untilNanos) {
-        return leaders.askWhoAnswers(new LeaderReads.Question(query, Reason.OWNER_UNREACHABLE, untilNanos), segments)
+        return leaders.readAvailable(new LeaderReads.Request(query, Reason.OWNER_UNREACHABLE, untilNanos), segments)
                 .thenCompose(results -> awaitPositions(results, untilNanos))
                 .exceptionally(failure -> Set.of());
     }
 
     /** Returns the segments whose replicas reach their leaders' positions in time. */
-    private CompletableFuture<Set<Integer>> awaitPositions(List<Word> results, long untilNanos) {
+    private CompletableFuture<Set<Integer>> awaitPositions(List<LeaderResult> results, long untilNanos) {
         CompletableFuture<Set<Integer>> caughtUp = CompletableFuture.completedFuture(new TreeSet<>());
-        for (Word result : results) {
+        for (LeaderResult result : results) {
             caughtUp = caughtUp.thenCombine(
                     awaitPosition(result, untilNanos - System.nanoTime()), (segments, coverage) -> {
                         if (coverage == Coverage.SATISFIED) {
@@ -175,7 +176,7 @@ final class ReadBarrier {
         return caughtUp;
     }
 
-    private CompletableFuture<Coverage> awaitPosition(Word result, long timeoutNanos) {
+    private CompletableFuture<Coverage> awaitPosition(LeaderResult result, long timeoutNanos) {
         return waiters.await(new Token(result.segment(), result.incarnation(), result.seq()), timeoutNanos);
     }
 
@@ -237,7 +238,7 @@ final class ReadBarrier {
         }
 
         private boolean isTooStale(int segment) {
-            if (consistency.owner() || (consistency.strict() && !replicas.isIntact(segment))) {
+            if (consistency.linearizable() || (consistency.isStrict() && !replicas.isIntact(segment))) {
                 return true;
             }
             long bound = consistency.maxStalenessMillis();
@@ -246,9 +247,9 @@ final class ReadBarrier {
         }
 
         private CompletableFuture<Map<Integer, Long>> catchUp(Set<Integer> targets) {
-            LookupQuery query = LookupQuery.POSITION.reflecting(consistency.token());
+            LookupQuery query = LookupQuery.POSITION.withToken(consistency.token());
             long now = System.nanoTime();
-            return leaders.ask(new LeaderReads.Question(query, failureReason(consistency), deadlineNanos), targets)
+            return leaders.readAll(new LeaderReads.Request(query, failureReason(consistency), deadlineNanos), targets)
                     .thenCompose(results -> {
                         results.forEach(result -> ConsistencyTokenValidator.requireWrite(consistency.token(), result));
                         isWriteMissing = false;

@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  * may have responded before the lookup began; it joins the next one. Thread-safe; never blocks.
  */
 final class ReadBarrierBatcher {
-    private static final int GATHER_MILLIS = 2;
+    private static final int LINGER_MILLIS = 2;
 
-    private final Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> owners;
+    private final Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> barrier;
     /** One queue for each set of segments, so that a slow leader delays no other set. */
-    private final ConcurrentMap<Set<Integer>, Line> lines = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Set<Integer>, RoundQueue> queues = new ConcurrentHashMap<>();
 
     /**
-     * @param owners runs one barrier round, and must enforce its own timeout
+     * @param barrier runs one barrier round, and must enforce its own timeout
      */
-    ReadBarrierBatcher(Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> owners) {
-        this.owners = owners;
+    ReadBarrierBatcher(Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> barrier) {
+        this.barrier = barrier;
     }
 
     /**
@@ -40,13 +40,13 @@ final class ReadBarrierBatcher {
      * @param segments the segment of one pool, or all segments. The queue of a set is never removed, so callers must
      *     not pass arbitrary sets.
      */
-    CompletableFuture<Map<Integer, Long>> of(Set<Integer> segments) {
-        return lines.computeIfAbsent(segments, Line::new).join();
+    CompletableFuture<Map<Integer, Long>> join(Set<Integer> segments) {
+        return queues.computeIfAbsent(segments, RoundQueue::new).join();
     }
 
-    private final class Line {
+    private final class RoundQueue {
         private final Set<Integer> segments;
-        private boolean asking;
+        private boolean isRoundInFlight;
         /**
          * The lookups that wait for the next round. Each has its own future: with an executor that runs tasks inline, a
          * shared future would nest each continuation inside the previous one.
@@ -54,69 +54,71 @@ final class ReadBarrierBatcher {
         private List<CompletableFuture<Map<Integer, Long>>> waiting = new ArrayList<>();
 
         /** The size of the previous round. */
-        private int usual = 1;
+        private int previousBatchSize = 1;
 
-        private Line(Set<Integer> segments) {
+        private RoundQueue(Set<Integer> segments) {
             this.segments = segments;
         }
 
         private CompletableFuture<Map<Integer, Long>> join() {
-            CompletableFuture<Map<Integer, Long>> mine = new CompletableFuture<>();
-            List<CompletableFuture<Map<Integer, Long>>> others;
-            boolean isEarly;
+            CompletableFuture<Map<Integer, Long>> future = new CompletableFuture<>();
+            List<CompletableFuture<Map<Integer, Long>>> batch;
+            boolean shouldLinger;
             synchronized (this) {
-                others = waiting;
-                waiting.add(mine);
-                isEarly = waiting.size() == 1 && usual > 1 && !asking;
+                batch = waiting;
+                waiting.add(future);
+                shouldLinger = waiting.size() == 1 && previousBatchSize > 1 && !isRoundInFlight;
             }
-            if (isEarly) {
-                gather(others);
+            if (shouldLinger) {
+                linger(batch);
             } else {
-                leave(null);
+                maybeStartRound(null);
             }
-            return mine;
+            return future;
         }
 
         /** Delays the round briefly. Clients that were just answered soon send their next lookup and would miss it. */
-        private void gather(List<CompletableFuture<Map<Integer, Long>>> gathering) {
+        private void linger(List<CompletableFuture<Map<Integer, Long>>> batch) {
             CompletableFuture<Void> unused = new CompletableFuture<Void>()
-                    .completeOnTimeout(null, GATHER_MILLIS, TimeUnit.MILLISECONDS)
-                    .thenRun(() -> leave(gathering));
+                    .completeOnTimeout(null, LINGER_MILLIS, TimeUnit.MILLISECONDS)
+                    .thenRun(() -> maybeStartRound(batch));
         }
 
         /**
          * Starts a round if none is in flight and as many lookups wait as in the previous round.
          *
-         * @param due a batch whose linger time has expired and that starts at any size; null if there is none
+         * @param expired a batch whose linger time has expired and that starts at any size; null if there is none
          */
-        private void leave(@Nullable List<CompletableFuture<Map<Integer, Long>>> due) {
-            List<CompletableFuture<Map<Integer, Long>>> leaving;
+        private void maybeStartRound(@Nullable List<CompletableFuture<Map<Integer, Long>>> expired) {
+            List<CompletableFuture<Map<Integer, Long>>> batch;
             synchronized (this) {
-                if (asking || waiting.isEmpty() || (waiting.size() < usual && waiting != due)) {
+                if (isRoundInFlight
+                        || waiting.isEmpty()
+                        || (waiting.size() < previousBatchSize && waiting != expired)) {
                     return;
                 }
-                asking = true;
-                leaving = waiting;
-                usual = leaving.size();
-                waiting = new ArrayList<>(usual);
+                isRoundInFlight = true;
+                batch = waiting;
+                previousBatchSize = batch.size();
+                waiting = new ArrayList<>(previousBatchSize);
             }
-            guarded(() -> owners.apply(segments)).whenComplete((level, failure) -> {
-                answered();
-                Map<Integer, Long> known = level == null ? Map.of() : level;
-                leaving.forEach(one -> one.complete(known));
+            guarded(() -> barrier.apply(segments)).whenComplete((caughtUpAt, failure) -> {
+                onRoundFinished();
+                Map<Integer, Long> result = caughtUpAt == null ? Map.of() : caughtUpAt;
+                batch.forEach(waiter -> waiter.complete(result));
             });
         }
 
-        private void answered() {
-            List<CompletableFuture<Map<Integer, Long>>> tooFew;
+        private void onRoundFinished() {
+            List<CompletableFuture<Map<Integer, Long>>> smallBatch;
             synchronized (this) {
-                asking = false;
-                tooFew = !waiting.isEmpty() && waiting.size() < usual ? waiting : null;
+                isRoundInFlight = false;
+                smallBatch = !waiting.isEmpty() && waiting.size() < previousBatchSize ? waiting : null;
             }
-            if (tooFew == null) {
-                leave(null);
+            if (smallBatch == null) {
+                maybeStartRound(null);
             } else {
-                gather(tooFew);
+                linger(smallBatch);
             }
         }
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link #lookup} finds the allocations of one subscriber or address. It first tries the store's in-memory data on
  *       the calling thread, and otherwise continues in a {@link PendingLookup}, which can fall back to the leaders.
- *   <li>{@link #level} and {@link #readAfterBarrier} serve reads of many rows, which only the local store can answer.
+ *   <li>{@link #awaitConsistency} and {@link #readAfterBarrier} serve reads of many rows, which only the local store can answer.
  *       They wait at a {@link ReadBarrier} until the local replicas have caught up.
  * </ul>
  *
@@ -50,11 +50,12 @@ public final class ReadCoordinator implements ConsistencyWaiter {
         this.cluster = sources.cluster();
         this.executor = executor;
         StoreReader reader = new StoreReader(sources.store(), sources.directory());
-        this.replicas = new LocalReplicas(cluster, sources.groups(), sources.intact(), reader);
-        LinearizableReader localLeader = new LinearizableReader(reader, sources.groups(), sources.proof(), executor);
+        this.replicas = new LocalReplicas(cluster, sources.raftGroups(), sources.intact(), reader);
+        LinearizableReader localLeader =
+                new LinearizableReader(reader, sources.raftGroups(), sources.leadershipCheck(), executor);
         LeaderReads leaders = new LeaderReads(
                 sources.peers(),
-                sources.groups(),
+                sources.raftGroups(),
                 localLeader,
                 () -> cluster.plan().clusterId(),
                 executor);
@@ -78,7 +79,7 @@ public final class ReadCoordinator implements ConsistencyWaiter {
         Set<Integer> segments = pool == null ? all : Set.of(pool.segment());
         return guarded(() -> {
             ConsistencyTokenValidator.requireSegment(consistency.token(), cluster.plan());
-            LookupResult cached = consistency.strict() ? null : lookupCached(query, segments);
+            LookupResult cached = consistency.isStrict() ? null : lookupCached(query, segments);
             return cached != null
                     ? CompletableFuture.completedFuture(cached)
                     : new PendingLookup(lookupContext, query, segments, all, consistency, deadlineNanos).start();
@@ -106,7 +107,7 @@ public final class ReadCoordinator implements ConsistencyWaiter {
     }
 
     @Override
-    public CompletableFuture<Map<Integer, Long>> level(
+    public CompletableFuture<Map<Integer, Long>> awaitConsistency(
             ReadConsistency consistency, Supplier<Set<Integer>> segments, long deadlineNanos) {
         return guarded(() -> {
             ConsistencyTokenValidator.requireSegment(consistency.token(), cluster.plan());

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stalenessMillis an upper bound on the age of the data when the response was built; -1 if this node has had no
  *     bound since it started, or if its replica is not intact
- * @param records the position of the records, which belong to no segment; null for a segment
+ * @param recordsPosition the position of the records, which belong to no segment; null for a segment
  */
 public record ReadPosition(
         int segment,
@@ -19,32 +19,32 @@ public record ReadPosition(
         long seq,
         long stalenessMillis,
         ReplicaRole role,
-        @Nullable String records) {
+        @Nullable String recordsPosition) {
     public ReadPosition(int segment, int incarnation, long seq, long stalenessMillis, ReplicaRole role) {
         this(segment, incarnation, seq, stalenessMillis, role, null);
     }
 
     /** Returns the position of this node's records. Call it before reading them. */
-    public static ReadPosition of(Records records) {
-        RecordAge age = records.age();
+    public static ReadPosition of(Records recordsPosition) {
+        RecordAge age = recordsPosition.age();
         return new ReadPosition(0, 0, 0, age.stalenessMillis(), ReplicaRole.REPLICA, age.position());
     }
 
     /** Returns {@code segment.incarnation.seq}, or the position of the records. */
     public String position() {
-        return records == null ? segment + "." + incarnation + "." + seq : records;
+        return recordsPosition == null ? segment + "." + incarnation + "." + seq : recordsPosition;
     }
 
     /** Returns the largest staleness, or -1 if any is unknown. */
     public static long stalenessMillis(List<ReadPosition> all) {
-        long worst = 0;
+        long max = 0;
         for (ReadPosition part : all) {
             if (part.stalenessMillis < 0) {
                 return -1;
             }
-            worst = Math.max(worst, part.stalenessMillis);
+            max = Math.max(max, part.stalenessMillis);
         }
-        return worst;
+        return max;
     }
 
     /** Returns all positions, separated by spaces. */

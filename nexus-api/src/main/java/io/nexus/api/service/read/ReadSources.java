@@ -19,7 +19,7 @@ public record ReadSources(
         PoolDirectory directory,
         PositionWaiters waiters,
         ClusterView cluster,
-        RaftGroupView groups,
-        LeadershipCheck proof,
+        RaftGroupView raftGroups,
+        LeadershipCheck leadershipCheck,
         Peers peers,
         IntPredicate intact) {}

@@ -26,63 +26,64 @@ import java.util.stream.Stream;
 
 /**
  * Reports the position and staleness of the local replicas for reads of many rows, such as listings. A reader first
- * calls {@link #once}, and takes the positions from the instance that it returns. Thread-safe; never blocks.
+ * calls {@link #await}, and takes the positions from the instance that it returns. Thread-safe; never blocks.
  *
- * @param level by segment, the local {@link System#nanoTime} as of which a read barrier found the replica to have every
+ * @param caughtUpAt by segment, the local {@link System#nanoTime} as of which a read barrier found the replica to have every
  *     acknowledged write
  */
 public record ReplicaFreshness(
         NodeStore store,
         ClusterView cluster,
-        RaftGroupView groups,
+        RaftGroupView raftGroups,
         ConsistencyWaiter waiter,
-        Map<Integer, Long> level) {
+        Map<Integer, Long> caughtUpAt) {
 
     /** The bound is generous, because pools, ISPs and segments are rarely created. */
-    private static final long CATALOGUE_AGE_MILLIS = 3_000;
+    private static final long CATALOGUE_STALENESS_MAX_MILLIS = 3_000;
 
     /** Creates an instance that knows the staleness from heartbeats only. */
-    public ReplicaFreshness(NodeStore store, ClusterView cluster, RaftGroupView groups, ConsistencyWaiter waiter) {
-        this(store, cluster, groups, waiter, Map.of());
+    public ReplicaFreshness(NodeStore store, ClusterView cluster, RaftGroupView raftGroups, ConsistencyWaiter waiter) {
+        this(store, cluster, raftGroups, waiter, Map.of());
     }
 
     /**
      * Waits until the replicas are as fresh as requested, and returns an instance that reports the improved staleness.
      *
      * @param isKnown false if the request names a pool or pool group that this node does not know
-     * @param segments see {@link ConsistencyWaiter#level}; not called if no wait is needed
+     * @param segments see {@link ConsistencyWaiter#awaitConsistency}; not called if no wait is needed
      */
-    public CompletableFuture<ReplicaFreshness> once(
+    public CompletableFuture<ReplicaFreshness> await(
             Requests.Freshness freshness, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
-        return guarded(() -> once(RequestValidator.consistency(freshness), isKnown, segments, deadlineNanos));
+        return guarded(() -> await(RequestValidator.consistency(freshness), isKnown, segments, deadlineNanos));
     }
 
     /** Waits for the catalogue only. A consistency token of another segment is validated but not awaited. */
-    public CompletableFuture<ReplicaFreshness> catalogueOnce(Requests.Freshness freshness, long deadlineNanos) {
+    public CompletableFuture<ReplicaFreshness> awaitCatalogue(Requests.Freshness freshness, long deadlineNanos) {
         return guarded(() -> {
-            ReadConsistency demand = RequestValidator.consistency(freshness);
-            ConsistencyTokenValidator.requireSegment(demand.token(), cluster.plan());
-            return once(demand.in(META_SEGMENT), true, () -> Set.of(META_SEGMENT), deadlineNanos);
+            ReadConsistency consistency = RequestValidator.consistency(freshness);
+            ConsistencyTokenValidator.requireSegment(consistency.token(), cluster.plan());
+            return await(consistency.restrictedTo(META_SEGMENT), true, () -> Set.of(META_SEGMENT), deadlineNanos);
         });
     }
 
-    private CompletableFuture<ReplicaFreshness> once(
-            ReadConsistency demand, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
-        return !demand.strict() && isKnown
+    private CompletableFuture<ReplicaFreshness> await(
+            ReadConsistency consistency, boolean isKnown, Supplier<Set<Integer>> segments, long deadlineNanos) {
+        return !consistency.isStrict() && isKnown
                 ? CompletableFuture.completedFuture(this)
-                : waiter.level(demand, segments, deadlineNanos)
-                        .thenApply(since -> new ReplicaFreshness(store, cluster, groups, waiter, since));
+                : waiter.awaitConsistency(consistency, segments, deadlineNanos)
+                        .thenApply(caughtUpNanos ->
+                                new ReplicaFreshness(store, cluster, raftGroups, waiter, caughtUpNanos));
     }
 
     /** Returns whether the local catalogue is stale enough that it may lack an entry. */
-    public static boolean isCatalogueOld(ClusterView cluster) {
-        long age = cluster.stalenessMillis(META_SEGMENT);
-        return age < 0 || age > CATALOGUE_AGE_MILLIS;
+    public static boolean isCatalogueStale(ClusterView cluster) {
+        long stalenessMillis = cluster.stalenessMillis(META_SEGMENT);
+        return stalenessMillis < 0 || stalenessMillis > CATALOGUE_STALENESS_MAX_MILLIS;
     }
 
     /** Throws STALE_READ if the local catalogue is stale. Call it before reporting that an entry does not exist. */
     public void requireRecentCatalogue() {
-        if (isCatalogueOld(cluster)) {
+        if (isCatalogueStale(cluster)) {
             throw Problem.retry(
                             Reason.STALE_READ,
                             Duration.ofSeconds(1),
@@ -97,17 +98,17 @@ public record ReplicaFreshness(
     }
 
     /** Returns the positions of all segments. Call it before reading rows, so that they are at least as new. */
-    public Map<Integer, ReadPosition> now() {
+    public Map<Integer, ReadPosition> positions() {
         Map<Integer, ReadPosition> all = new TreeMap<>();
         for (int segment = 0; segment < cluster.plan().groupCount(); segment++) {
-            all.put(segment, of(segment));
+            all.put(segment, position(segment));
         }
         return all;
     }
 
     /** Returns the position of one segment. Call it before reading its rows. */
-    public ReadPosition of(int segment) {
-        ReplicaRole role = ReplicaRole.of(groups.group(segment));
+    public ReadPosition position(int segment) {
+        ReplicaRole role = ReplicaRole.of(raftGroups.group(segment));
         long staleness = stalenessMillis(segment);
         Position position = store.segment(segment).position();
         return position == null
@@ -117,22 +118,24 @@ public record ReplicaFreshness(
 
     /** An unknown staleness (-1) stays unknown despite a barrier, because the replica may have become suspect since. */
     private long stalenessMillis(int segment) {
-        long heard = cluster.stalenessMillis(segment);
-        Long since = level.get(segment);
-        return since == null ? heard : Math.min(heard, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since) + 1);
+        long fromHeartbeats = cluster.stalenessMillis(segment);
+        Long caughtUpNanos = caughtUpAt.get(segment);
+        return caughtUpNanos == null
+                ? fromHeartbeats
+                : Math.min(fromHeartbeats, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - caughtUpNanos) + 1);
     }
 
     /** Selects the positions of the catalogue and of the pools' segments. */
-    public static List<ReadPosition> pick(Map<Integer, ReadPosition> all, Stream<PoolEntry> pools) {
+    public static List<ReadPosition> select(Map<Integer, ReadPosition> all, Stream<PoolEntry> pools) {
         Set<Integer> segments = pools.map(PoolEntry::segment).collect(Collectors.toSet());
         segments.add(META_SEGMENT);
-        return pick(all, segments);
+        return select(all, segments);
     }
 
     /** Selects the positions of the given segments. */
-    public static List<ReadPosition> pick(Map<Integer, ReadPosition> all, Set<Integer> segments) {
+    public static List<ReadPosition> select(Map<Integer, ReadPosition> all, Set<Integer> segments) {
         return all.values().stream()
-                .filter(row -> segments.contains(row.segment()))
+                .filter(position -> segments.contains(position.segment()))
                 .toList();
     }
 }

@@ -2,7 +2,7 @@ package io.nexus.api.service.read;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
-import io.nexus.api.service.read.LinearizableReader.Word;
+import io.nexus.api.service.read.LinearizableReader.LeaderResult;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.Allocation;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ record SegmentRead(
     }
 
     /** @param sentNanos when the request was sent; the leader confirmed its leadership after that */
-    static SegmentRead ofLeader(Word result, long sentNanos) {
+    static SegmentRead ofLeader(LeaderResult result, long sentNanos) {
         return new SegmentRead(
                 result.segment(),
                 result.incarnation(),

@@ -48,7 +48,7 @@ public final class StoreReader {
     }
 
     /** Returns false while a rebuilt segment still awaits allocations from other replicas, so a miss proves nothing. */
-    boolean isSettled(int segment) {
+    boolean isRecovered(int segment) {
         return RecoveryRow.isSettled(store.segment(segment));
     }
 
@@ -63,8 +63,8 @@ public final class StoreReader {
     }
 
     /** Runs the query on the segments. The result has an entry only for the segments with a match. */
-    public Map<Integer, List<Allocation>> read(LookupQuery inquiry, Set<Integer> segments) {
-        return read(store, inquiry, segments);
+    public Map<Integer, List<Allocation>> read(LookupQuery query, Set<Integer> segments) {
+        return read(store, query, segments);
     }
 
     /**
@@ -72,21 +72,21 @@ public final class StoreReader {
      *
      * @throws NotCached if the read would need the disk
      */
-    public Map<Integer, List<Allocation>> readCached(LookupQuery inquiry, Set<Integer> segments) {
-        return read(store.cached(), inquiry, segments);
+    public Map<Integer, List<Allocation>> readCached(LookupQuery query, Set<Integer> segments) {
+        return read(store.cached(), query, segments);
     }
 
-    private Map<Integer, List<Allocation>> read(NodeRows rows, LookupQuery inquiry, Set<Integer> segments) {
+    private Map<Integer, List<Allocation>> read(NodeRows rows, LookupQuery query, Set<Integer> segments) {
         if (segments.isEmpty()) {
             return Map.of();
         }
-        String subscriber = inquiry.subscriber();
-        String space = inquiry.space();
-        Prefix address = inquiry.address();
+        String subscriber = query.subscriber();
+        String space = query.space();
+        Prefix address = query.address();
         if (subscriber != null) {
-            Map<Integer, List<Allocation>> exact = bySubscriber(rows, subscriber, inquiry.poolId(), segments);
-            return exact.isEmpty() && inquiry.anySpelling()
-                    ? byOtherSpelling(rows, subscriber, inquiry.poolId(), segments)
+            Map<Integer, List<Allocation>> exact = bySubscriber(rows, subscriber, query.poolId(), segments);
+            return exact.isEmpty() && query.anySpelling()
+                    ? byOtherSpelling(rows, subscriber, query.poolId(), segments)
                     : exact;
         }
         return space != null && address != null ? byAddress(rows, space, address, segments) : Map.of();
@@ -95,8 +95,8 @@ public final class StoreReader {
     /**
      * Returns whether the position includes the token's write, or NOT_YET if the query has no token for its segment.
      */
-    Coverage coverage(LookupQuery inquiry, Position position) {
-        Token token = inquiry.token();
+    Coverage coverage(LookupQuery query, Position position) {
+        Token token = query.token();
         int segment = position.stream();
         return token == null || token.stream() != segment
                 ? Coverage.NOT_YET
@@ -107,10 +107,10 @@ public final class StoreReader {
      * Returns whether the queried pool, or a pool that contains the queried address, is open in this segment. If so, no
      * other segment can have a match.
      */
-    public boolean poolOpen(LookupQuery inquiry, int segment) {
-        String space = inquiry.space();
-        Prefix address = inquiry.address();
-        String poolId = inquiry.poolId();
+    public boolean isPoolOpen(LookupQuery query, int segment) {
+        String space = query.space();
+        Prefix address = query.address();
+        String poolId = query.poolId();
         PoolEntry pool = null;
         if (space != null && address != null) {
             pool = directory.containing(space, address);
@@ -120,7 +120,7 @@ public final class StoreReader {
         if (pool == null || pool.segment() != segment) {
             return false;
         }
-        PoolDirectory.PoolUse use = directory.use(pool.instance());
+        PoolDirectory.PoolUsage use = directory.usage(pool.instance());
         return use != null && !use.sealed();
     }
 
@@ -137,16 +137,18 @@ public final class StoreReader {
     private Map<Integer, List<Allocation>> bySubscriber(
             NodeRows rows, String subscriber, @Nullable String poolId, Set<Integer> segments) {
         Map<Integer, List<Allocation>> found = new HashMap<>();
-        long calm = rows.rareMark();
+        long markBefore = rows.rareMark();
         rows.holdings(SubscriberHash.of(subscriber), (segment, key, stored) -> {
-            byte[] value = segments.contains(segment) ? held(calm, rows, segment, key, stored) : null;
+            byte[] value =
+                    segments.contains(segment) ? liveAllocationRow(markBefore, rows, segment, key, stored) : null;
             if (value == null) {
                 return;
             }
             AllocationRow row = AllocationRow.decode(value);
             PoolEntry pool = directory.byInstance(RowKeys.instance(key));
-            boolean wanted = row.owner().subscriber().equals(subscriber); // another subscriber may have the same hash
-            if (wanted
+            boolean isSameSubscriber =
+                    row.owner().subscriber().equals(subscriber); // another subscriber may have the same hash
+            if (isSameSubscriber
                     && pool != null
                     && (poolId == null || poolId.equals(pool.spec().id()))) {
                 found.computeIfAbsent(segment, s -> new ArrayList<>()).add(row.toAllocation(pool, RowKeys.unit(key)));
@@ -162,10 +164,10 @@ public final class StoreReader {
     private Map<Integer, List<Allocation>> byAddress(
             NodeRows rows, String space, Prefix address, Set<Integer> segments) {
         Map<Integer, List<Allocation>> found = new HashMap<>();
-        long calm = rows.rareMark();
+        long markBefore = rows.rareMark();
         for (int segment : segments) {
             PoolEntry pool = directory.openIn(segment, space, address);
-            Allocation allocation = pool == null ? null : at(calm, rows, segment, pool, address);
+            Allocation allocation = pool == null ? null : allocationAt(markBefore, rows, segment, pool, address);
             if (allocation != null) {
                 found.put(segment, List.of(allocation));
             }
@@ -173,14 +175,15 @@ public final class StoreReader {
         return found;
     }
 
-    private static @Nullable Allocation at(long calm, NodeRows rows, int segment, PoolEntry pool, Prefix address) {
+    private static @Nullable Allocation allocationAt(
+            long markBefore, NodeRows rows, int segment, PoolEntry pool, Prefix address) {
         OptionalLong unit = AddressPlan.unitContaining(pool.spec(), address);
         if (unit.isEmpty()) {
             return null;
         }
         byte[] key = RowKeys.allocation(pool.instance(), unit.getAsLong());
         byte[] stored = rows.segment(segment).get(key);
-        byte[] row = stored == null ? null : held(calm, rows, segment, key, stored);
+        byte[] row = stored == null ? null : liveAllocationRow(markBefore, rows, segment, key, stored);
         return row == null ? null : AllocationRow.decode(row).toAllocation(pool, unit.getAsLong());
     }
 
@@ -188,11 +191,12 @@ public final class StoreReader {
      * Returns the row if it is a live allocation, else null. A bulk release of a BNG ends allocations before it
      * rewrites their rows, so the pool's cutoffs must be checked while one may be in progress.
      *
-     * @param calm the store's mark from before the row was read; if it is non-negative and unchanged, no bulk release
+     * @param markBefore the store's mark from before the row was read; if it is non-negative and unchanged, no bulk release
      *     is in progress
      */
-    private static byte @Nullable [] held(long calm, NodeRows rows, int segment, byte[] key, byte[] stored) {
-        if (calm < 0 || rows.rareMark() != calm) {
+    private static byte @Nullable [] liveAllocationRow(
+            long markBefore, NodeRows rows, int segment, byte[] key, byte[] stored) {
+        if (markBefore < 0 || rows.rareMark() != markBefore) {
             return CutoffsRow.held(rows.segment(segment), key, stored);
         }
         return UnitRow.isAllocation(stored) ? stored : null;

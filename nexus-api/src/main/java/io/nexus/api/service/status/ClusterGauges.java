@@ -4,7 +4,7 @@ import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.status.ClusterService.NodeStatus;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
@@ -21,7 +21,7 @@ public final class ClusterGauges {
     public static void register(Meters meters, ClusterService cluster, PoolDirectory pools, NodeStore store) {
         meters.family(MetricNames.POOL_UTILIZATION, samples -> {
             for (PoolEntry entry : pools.all()) {
-                PoolUse usage = pools.use(entry.instance());
+                PoolUsage usage = pools.usage(entry.instance());
                 if (usage != null && usage.size() > 0) {
                     samples.add(usage.utilization(), "pool", entry.spec().id());
                 }

@@ -28,7 +28,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
         long deadline = DeadlineInterceptor.deadlineNanos();
         UnaryCalls.respond(
                 observer,
-                () -> lookups.whoHad(
+                () -> lookups.history(
                         new Requests.HistoryRequest(
                                 request.getIp(), request.getSpace(), request.getFromMs(), request.getToMs()),
                         ProtoMapper.freshness(request.getConsistency()),
@@ -46,7 +46,7 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
                         return dryRuns.predict(request, deadline)
                                 .thenCombine(
                                         lookups.explainSubscriber(request.getSubscriberId(), deadline),
-                                        (predictions, explained) -> explained.with(predictions));
+                                        (predictions, explained) -> explained.withDryRuns(predictions));
                     }
                     if (request.getIp().isEmpty() == request.getSubscriberId().isEmpty()) {
                         throw Problem.field("ip", "Specify exactly one of ip and subscriber_id.")

@@ -7,9 +7,9 @@ import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.mapping.QueryMapper;
+import io.nexus.api.service.query.AllocationQueryService;
+import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.service.query.AllocationStream;
-import io.nexus.api.service.query.Queries;
-import io.nexus.api.service.query.Queries.Listing;
 import io.nexus.api.v1.ListAllocationsRequest;
 import io.nexus.api.v1.ListAllocationsResponse;
 import io.nexus.api.v1.QueryServiceGrpc;
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * one.
  */
 public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
-    private final Queries queries;
+    private final AllocationQueryService queries;
 
-    public QueryEndpoint(Queries queries) {
+    public QueryEndpoint(AllocationQueryService queries) {
         this.queries = queries;
     }
 
@@ -36,7 +36,7 @@ public final class QueryEndpoint extends QueryServiceGrpc.QueryServiceImplBase {
                 observer,
                 () -> queries.list(
                         QueryMapper.filter(request),
-                        new Queries.Place(request.getPageSize(), request.getPageToken()),
+                        new AllocationQueryService.PageRequest(request.getPageSize(), request.getPageToken()),
                         ProtoMapper.freshness(request.getConsistency()),
                         deadline),
                 QueryMapper::response);

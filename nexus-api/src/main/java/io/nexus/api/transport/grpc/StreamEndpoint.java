@@ -55,7 +55,7 @@ public final class StreamEndpoint extends StreamServiceGrpc.StreamServiceImplBas
     public StreamEndpoint(AllocationService allocations, LookupService lookups, Limits limits, Meters meters) {
         this.calls = new StreamedCalls(allocations, lookups);
         StreamMeters streamMeters = new StreamMeters(meters);
-        this.shared = new Shared(writer, lookups::together, limits, streamMeters);
+        this.shared = new Shared(writer, lookups::runBatch, limits, streamMeters);
         streamMeters.registerGauges(
                 streams::size,
                 () -> streams.stream().mapToInt(CallStream::inFlight).sum());

@@ -16,7 +16,7 @@ import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
-import io.nexus.api.service.query.Queries;
+import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.status.ClusterService;
 import io.nexus.api.transport.http.route.ActivityRoutes;
@@ -114,7 +114,7 @@ public final class HttpServer implements AutoCloseable {
             ClusterService cluster,
             RecordService records,
             Keyspace keyspace,
-            Queries queries,
+            AllocationQueryService queries,
             BngReleaseService bngReleases,
             Watches watches,
             CatalogueServices catalogue,

@@ -74,7 +74,7 @@ final class BaseLevelAccounting {
     CompletableFuture<Void> renew(RadiusPacket packet, String space, long deadlineNanos) {
         return sessions.status(packet).thenCompose(status -> switch (status) {
             case LATEST ->
-                lookups.known(packet.subscriber())
+                lookups.bySubscriberLocal(packet.subscriber())
                         .thenCompose(views -> allocate(requestsForLatestSession(packet, space, views), deadlineNanos))
                         .thenCompose(done -> sessions.reported(packet, deadlineNanos));
             case SUPERSEDED ->
@@ -179,7 +179,7 @@ final class BaseLevelAccounting {
      */
     private CompletableFuture<List<AllocationView>> readFromLeaders(
             RadiusPacket packet, String space, long deadlineNanos) {
-        return lookups.known(packet.subscriber())
+        return lookups.bySubscriberLocal(packet.subscriber())
                 .thenCombine(sessions.addresses(packet), (known, used) -> {
                     Stream<String> poolsAtBng = known.stream()
                             .filter(view -> isLeasedAtBng(packet, view))
@@ -200,7 +200,7 @@ final class BaseLevelAccounting {
                             .toList());
                 })
                 .thenApply(found -> found.stream()
-                        .flatMap(result -> result.holdings().stream())
+                        .flatMap(result -> result.allocations().stream())
                         .toList());
     }
 

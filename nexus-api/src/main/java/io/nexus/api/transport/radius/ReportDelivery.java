@@ -176,8 +176,8 @@ final class ReportDelivery {
         }
         SessionReport report = anchor == null ? packet.report : resolved(anchor);
         return lookups.bySubscriber(report.subscriber(), null, LINEARIZABLE, Futures.share(deadlineNanos, 4))
-                .thenAccept(result ->
-                        result.holdings().forEach(view -> send(view.allocation().poolId(), report)))
+                .thenAccept(result -> result.allocations()
+                        .forEach(view -> send(view.allocation().poolId(), report)))
                 .exceptionally(thrown -> null);
     }
 

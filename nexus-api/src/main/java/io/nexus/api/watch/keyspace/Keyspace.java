@@ -112,14 +112,14 @@ public final class Keyspace {
 
     /** Captures positions and staleness. Call it before reading, so that the data is at least this fresh. */
     private Freshness captureFreshness(@Nullable Subtree subtree) {
-        return new Freshness(replicaFreshness.now(), subtree == null ? null : subtree.asOf());
+        return new Freshness(replicaFreshness.positions(), subtree == null ? null : subtree.asOf());
     }
 
     /** The freshness of each segment and, if the subtree is stored outside the segments, of the subtree. */
     private record Freshness(
             Map<Integer, ReadPosition> segments, @Nullable ReadPosition subtree) {
         List<ReadPosition> of(Set<Integer> segmentsRead) {
-            List<ReadPosition> rows = new ArrayList<>(ReplicaFreshness.pick(segments, segmentsRead));
+            List<ReadPosition> rows = new ArrayList<>(ReplicaFreshness.select(segments, segmentsRead));
             if (subtree != null) {
                 rows.add(subtree);
             }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -80,12 +80,12 @@ public final class PoolsSubtree implements Subtree {
 
     /** Returns the pool's threshold state, or null if it has no thresholds or its usage is unknown. */
     private @Nullable ObjectNode threshold(PoolEntry pool) {
-        PoolUse use = pools.use(pool.instance());
+        PoolUsage use = pools.usage(pool.instance());
         return use == null || pool.spec().terms().thresholds().percents().isEmpty()
                 ? null
                 : JsonNodeFactory.instance
                         .objectNode()
-                        .put("crossed", use.crossed())
+                        .put("crossed", use.crossedThreshold())
                         .put("allocated", use.allocated())
                         .put("size", use.size());
     }
@@ -109,13 +109,13 @@ public final class PoolsSubtree implements Subtree {
     }
 
     private @Nullable ObjectNode bitmap(PoolEntry pool) {
-        PoolUse use = pools.use(pool.instance());
-        if (use != null && use.allocated() + use.resting() > MAX_BITMAP_ROWS) {
+        PoolUsage use = pools.usage(pool.instance());
+        if (use != null && use.allocated() + use.onHold() > MAX_BITMAP_ROWS) {
             throw Problem.field(
                             "key",
                             "The pool has %d allocated, held or quarantined units, but a bitmap is limited to %d. List"
                                     + " /nexus/allocations/by-pool instead.",
-                            use.allocated() + use.resting(),
+                            use.allocated() + use.onHold(),
                             MAX_BITMAP_ROWS)
                     .exception();
         }

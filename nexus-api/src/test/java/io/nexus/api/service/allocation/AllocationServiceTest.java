@@ -206,11 +206,11 @@ public final class AllocationServiceTest {
         assertThat(released.views()).hasSize(2);
         assertThat(found("a")).isEmpty();
         assertThat(found("b")).hasSize(1);
-        assertThat(cluster.lookups.lastDemand().owner()).isFalse();
+        assertThat(cluster.lookups.lastDemand().linearizable()).isFalse();
         assertThat(problemOf(cluster.allocations.releaseAll("a", null, Idempotency.NONE, LocalCluster.deadline()))
                         .reason())
                 .isEqualTo(Reason.NO_SUCH_ALLOCATION);
-        assertThat(cluster.lookups.lastDemand().owner()).isTrue();
+        assertThat(cluster.lookups.lastDemand().linearizable()).isTrue();
     }
 
     @Test
@@ -325,7 +325,7 @@ public final class AllocationServiceTest {
         return cluster.lookupService
                 .bySubscriber(subscriber, null, Requests.Freshness.ANY, LocalCluster.deadline())
                 .join()
-                .holdings();
+                .allocations();
     }
 
     private static AllocateRequest request(String subscriber, String pool, Map<String, String> more) {

@@ -3,7 +3,7 @@ package io.nexus.api.service.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.nexus.api.service.directory.AllocationRateTracker.Busy;
+import io.nexus.api.service.directory.AllocationRateTracker.PoolRate;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -16,12 +16,12 @@ final class PoolPaceTest {
 
     @Test
     void comingAndGoing_thatEvensOut_countsWhatComes() {
-        pace.allocated(POOL, 500);
+        pace.onAllocatedCount(POOL, 500);
         for (int second = 0; second < 600; second++) {
             for (int i = 0; i < 20; i++) {
-                pace.ended(POOL);
+                pace.onAllocationEnded(POOL);
             }
-            pace.allocated(POOL, 500);
+            pace.onAllocatedCount(POOL, 500);
             now += SECOND;
         }
         assertThat(pace.busiest(10))
@@ -32,8 +32,8 @@ final class PoolPaceTest {
 
     @Test
     void whatAPoolHad_whenItWasFirstSeen_didNotJustBegin() {
-        pace.allocated(POOL, 1_000_000);
-        pace.ended(POOL + 1);
+        pace.onAllocatedCount(POOL, 1_000_000);
+        pace.onAllocationEnded(POOL + 1);
         now += 10 * SECOND;
         assertThat(pace.busiest(10)).isEmpty();
         assertThat(Arrays.stream(pace.perSecond()).sum()).isZero();
@@ -42,12 +42,12 @@ final class PoolPaceTest {
     @Test
     void busiest_areFirst_andTheQuietAreLeftOut() {
         for (int pool = 1; pool <= 5; pool++) {
-            pace.allocated(pool, 0);
-            pace.allocated(pool, 100L * pool);
+            pace.onAllocatedCount(pool, 0);
+            pace.onAllocatedCount(pool, 100L * pool);
         }
-        assertThat(pace.busiest(3)).extracting(Busy::instance).containsExactly(5, 4, 3);
+        assertThat(pace.busiest(3)).extracting(PoolRate::instance).containsExactly(5, 4, 3);
         pace.forget(5);
-        assertThat(pace.busiest(1)).extracting(Busy::instance).containsExactly(4);
+        assertThat(pace.busiest(1)).extracting(PoolRate::instance).containsExactly(4);
         now += 3_600 * SECOND;
         assertThat(pace.busiest(10)).isEmpty();
     }

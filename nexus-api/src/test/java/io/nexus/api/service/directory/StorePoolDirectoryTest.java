@@ -43,7 +43,7 @@ class StorePoolDirectoryTest {
         assertThat(directory.containing("default", TestLog.prefix("100.64.0.9/32")))
                 .isEqualTo(pool);
         assertThat(directory.all()).containsExactly(pool);
-        assertThat(directory.use(1)).isNull();
+        assertThat(directory.usage(1)).isNull();
     }
 
     @Test
@@ -54,7 +54,7 @@ class StorePoolDirectoryTest {
         assertThat(directory.containing("default", TestLog.prefix("100.64.0.9/32")))
                 .isEqualTo(pool);
         // network, broadcast and the first host, which gateways take for theirs
-        assertThat(directory.use(1)).isEqualTo(new PoolDirectory.PoolUse(0, 253, false));
+        assertThat(directory.usage(1)).isEqualTo(new PoolDirectory.PoolUsage(0, 253, false));
     }
 
     @Test
@@ -63,10 +63,10 @@ class StorePoolDirectoryTest {
         segment.allocate(pool, "one");
         segment.allocate(pool, "two");
         segment.release(pool, "one");
-        assertThat(directory.use(1)).isEqualTo(new PoolDirectory.PoolUse(1, 253, false, 1));
+        assertThat(directory.usage(1)).isEqualTo(new PoolDirectory.PoolUsage(1, 253, false, 1));
         segment.release(pool, "two");
         segment.seal(pool);
-        assertThat(directory.use(1)).isEqualTo(new PoolDirectory.PoolUse(0, 253, true, 2));
+        assertThat(directory.usage(1)).isEqualTo(new PoolDirectory.PoolUsage(0, 253, true, 2));
     }
 
     @Test
@@ -77,12 +77,12 @@ class StorePoolDirectoryTest {
         segment.move(pool, "two", "bng-1");
         segment.move(pool, "two", "bng-2");
         segment.release(pool, "one");
-        assertThat(directory.pace().busiest(9))
+        assertThat(directory.allocationRates().busiest(9))
                 .singleElement()
                 .satisfies(busy -> assertThat(busy.perSecond()).isCloseTo(2 / 60.0, within(0.001)));
         StorePoolDirectory fresh = new StorePoolDirectory(store, 2);
         fresh.start();
-        assertThat(fresh.pace().busiest(9)).isEmpty();
+        assertThat(fresh.allocationRates().busiest(9)).isEmpty();
     }
 
     @Test
@@ -94,9 +94,9 @@ class StorePoolDirectoryTest {
                 pool,
                 List.of(new RowChange(RowKeys.history(1, 9, 500_000), had.encode())),
                 List.of(new RowChange(RowKeys.history(1, 9, 400_000), had.encode())));
-        assertThat(directory.pace().busiest(9)).isEmpty();
+        assertThat(directory.allocationRates().busiest(9)).isEmpty();
         segment.allocate(pool, "two");
-        assertThat(directory.pace().busiest(9))
+        assertThat(directory.allocationRates().busiest(9))
                 .singleElement()
                 .satisfies(busy -> assertThat(busy.perSecond()).isCloseTo(1 / 60.0, within(0.001)));
     }
@@ -116,7 +116,7 @@ class StorePoolDirectoryTest {
                                 ? new RowChange(RowKeys.history(1, RowKeys.unit(change.key()), 1_000), change.value())
                                 : change)
                         .toList()));
-        assertThat(late.pace().busiest(9))
+        assertThat(late.allocationRates().busiest(9))
                 .singleElement()
                 .satisfies(busy -> assertThat(busy.perSecond()).isCloseTo(2 / 60.0, within(0.001)));
     }
@@ -153,7 +153,7 @@ class StorePoolDirectoryTest {
         StorePoolDirectory fresh = new StorePoolDirectory(store, 2);
         fresh.start();
         assertThat(fresh.byId("gpon")).isEqualTo(pool);
-        assertThat(fresh.use(1)).isEqualTo(directory.use(1));
+        assertThat(fresh.usage(1)).isEqualTo(directory.usage(1));
         // A copy that was replaced by one without the pool.
         InMemoryNodeStore other = new InMemoryNodeStore(new NexusIndexRule());
         StorePoolDirectory replaced = new StorePoolDirectory(other, 2);
@@ -168,7 +168,7 @@ class StorePoolDirectoryTest {
         }
         replaced.onInstalled(1);
         assertThat(replaced.byInstance(5)).isNull();
-        assertThat(replaced.use(1)).isEqualTo(directory.use(1));
+        assertThat(replaced.usage(1)).isEqualTo(directory.usage(1));
         assertThat(replaced.containing("default", TestLog.prefix("10.0.0.1/32")))
                 .isNull();
     }
@@ -181,8 +181,8 @@ class StorePoolDirectoryTest {
         AtomicReference<StorePoolDirectory> reader = new AtomicReference<>(directory);
         Set<List<?>> seen = new HashSet<>();
         StorePoolDirectory late = new StorePoolDirectory(
-                watched(() -> seen.add(
-                        List.of(reader.get().all(), reader.get().further().groups()))),
+                watched(() -> seen.add(List.of(
+                        reader.get().all(), reader.get().catalogueDirectory().groups()))),
                 2);
         late.start();
         reader.set(late);

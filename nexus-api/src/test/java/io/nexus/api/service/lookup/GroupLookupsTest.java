@@ -38,7 +38,7 @@ final class GroupLookupsTest extends LookupFixture {
     private final CommandIds ids = new CommandIds();
 
     private final PoolResolver groups =
-            new PoolResolver(c.directory, c.directory.further(), this::write, ids, System::nanoTime);
+            new PoolResolver(c.directory, c.directory.catalogueDirectory(), this::write, ids, System::nanoTime);
     private final PoolGroupLookups lookups = new PoolGroupLookups(c.lookups, groups);
 
     @BeforeEach

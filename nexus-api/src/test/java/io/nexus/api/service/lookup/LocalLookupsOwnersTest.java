@@ -111,8 +111,8 @@ class LocalLookupsOwnersTest extends LookupFixture {
     void whatIsKnownHere_isSaidWithoutAnyOwner_alsoThatItIsNothing() {
         c.copy(two.allocate(V6, "alice"));
         lab.owners.clear();
-        assertThat(join(c.lookups.known("alice")).allocations()).hasSize(1);
-        assertThat(join(c.lookups.known("nobody")).allocations()).isEmpty();
+        assertThat(join(c.lookups.bySubscriberLocal("alice")).allocations()).hasSize(1);
+        assertThat(join(c.lookups.bySubscriberLocal("nobody")).allocations()).isEmpty();
     }
 
     @Test
@@ -235,7 +235,7 @@ class LocalLookupsOwnersTest extends LookupFixture {
                 .extracting(ReadPosition::segment)
                 .containsExactly(0);
         assertThat(c.lookups
-                        .past(new HistoryQuery("default", nowhere, 0, 1), ReadConsistency.LOCAL, soon())
+                        .history(new HistoryQuery("default", nowhere, 0, 1), ReadConsistency.LOCAL, soon())
                         .orTimeout(60, TimeUnit.SECONDS)
                         .join()
                         .asOf())

@@ -122,7 +122,7 @@ class LookupsProperties extends LookupFixture {
                 answer.allocations().stream().map(Allocation::poolId).toList();
         for (PoolEntry each : pools) {
             boolean truth = held.contains(key(each, subscriber));
-            boolean exact = demand.owner()
+            boolean exact = demand.linearizable()
                     || demand.maxStalenessMillis() > 0
                     || (demand.token() != null && each.equals(pool))
                     || found.isEmpty();

@@ -39,8 +39,8 @@ final class PastLookupsTest extends LookupFixture {
         CompletableFuture<HistoryResult> answer = ask(taken.after().clockMillis(), Long.MAX_VALUE, soon());
         c.copy(released);
         c.copy(taken);
-        assertThat(told(answer).tenures())
-                .extracting(tenure -> tenure.owner().subscriber())
+        assertThat(told(answer).entries())
+                .extracting(tenure -> tenure.holder().subscriber())
                 .containsExactly("bob");
     }
 
@@ -50,7 +50,7 @@ final class PastLookupsTest extends LookupFixture {
         assertThatThrownBy(() -> told(ask(0, firstMillis, inHalfASecond())))
                 .hasMessageContaining("may be behind its leader");
         lab.owners.put(1, "a");
-        assertThat(told(ask(0, firstMillis, soon())).tenures()).isEmpty();
+        assertThat(told(ask(0, firstMillis, soon())).entries()).isEmpty();
     }
 
     @Test
@@ -64,8 +64,8 @@ final class PastLookupsTest extends LookupFixture {
         lab.owners.clear();
         lab.stalenessMillis = TimeUnit.HOURS.toMillis(1);
         HistoryResult answer = told(ask(firstMillis, Long.MAX_VALUE, inHalfASecond()));
-        assertThat(answer.tenures())
-                .extracting(tenure -> tenure.owner().subscriber())
+        assertThat(answer.entries())
+                .extracting(tenure -> tenure.holder().subscriber())
                 .containsExactly("alice");
         assertThat(answer.asOf())
                 .singleElement()
@@ -75,7 +75,7 @@ final class PastLookupsTest extends LookupFixture {
     @Test
     void whoDemandsTheOwnersWord_isNotToldWhatACopyHas() {
         ReadConsistency owners = new ReadConsistency(null, 0, true);
-        assertThat(told(ask(firstMillis, Long.MAX_VALUE, owners, soon())).tenures())
+        assertThat(told(ask(firstMillis, Long.MAX_VALUE, owners, soon())).entries())
                 .hasSize(1);
         lab.owners.remove(1);
         assertProblem(ask(firstMillis, Long.MAX_VALUE, owners, inHalfASecond()), Reason.OWNER_UNREACHABLE);
@@ -92,7 +92,7 @@ final class PastLookupsTest extends LookupFixture {
         for (ReadConsistency demand : List.of(written, young, owners)) {
             assertProblem(ask(firstMillis, Long.MAX_VALUE, demand, soon()), Reason.STALE_READ);
         }
-        assertThat(told(ask(firstMillis, Long.MAX_VALUE, soon())).tenures()).hasSize(1);
+        assertThat(told(ask(firstMillis, Long.MAX_VALUE, soon())).entries()).hasSize(1);
     }
 
     @Test
@@ -116,8 +116,8 @@ final class PastLookupsTest extends LookupFixture {
         lab.owners.put(0, "a");
         CompletableFuture<HistoryResult> answer = ask(firstMillis, Long.MAX_VALUE, written, soon());
         unheard.forEach(c::copy);
-        assertThat(told(answer).tenures())
-                .extracting(tenure -> tenure.owner().subscriber())
+        assertThat(told(answer).entries())
+                .extracting(tenure -> tenure.holder().subscriber())
                 .containsExactly("alice", "bob");
     }
 
@@ -125,7 +125,7 @@ final class PastLookupsTest extends LookupFixture {
     void timeThatIsOver_isAnsweredWithoutAnyOwner() {
         c.copy(one.allocate(V4, "bob")); // later: what comes now cannot be of then
         a.asked = 0;
-        assertThat(told(ask(firstMillis, firstMillis + 1, soon())).tenures()).hasSize(1);
+        assertThat(told(ask(firstMillis, firstMillis + 1, soon())).entries()).hasSize(1);
         assertThat(a.asked).isZero();
     }
 
@@ -135,7 +135,7 @@ final class PastLookupsTest extends LookupFixture {
 
     private CompletableFuture<HistoryResult> ask(
             long fromMillis, long toMillis, ReadConsistency demand, long deadlineNanos) {
-        return c.lookups.past(new HistoryQuery("default", address, fromMillis, toMillis), demand, deadlineNanos);
+        return c.lookups.history(new HistoryQuery("default", address, fromMillis, toMillis), demand, deadlineNanos);
     }
 
     private static HistoryResult told(CompletableFuture<HistoryResult> answer) {

@@ -22,7 +22,7 @@ final class SpellingLookupsTest extends LookupFixture {
         throw new AssertionError(command);
     };
     private final PoolResolver groups =
-            new PoolResolver(c.directory, c.directory.further(), noWrites, ids, System::nanoTime);
+            new PoolResolver(c.directory, c.directory.catalogueDirectory(), noWrites, ids, System::nanoTime);
 
     @Test
     void anotherSpellingIsFoundLocallyWithoutALeader() {
@@ -30,7 +30,7 @@ final class SpellingLookupsTest extends LookupFixture {
         a.kill();
         assertThat(holders(bySubscriber(c, COLONS, null, ReadConsistency.LOCAL)))
                 .containsExactly(DASHES);
-        assertThat(holders(join(c.lookups.known(COLONS)))).isEmpty();
+        assertThat(holders(join(c.lookups.bySubscriberLocal(COLONS)))).isEmpty();
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.query.Queries.Listing;
+import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.model.Allocation;
@@ -86,7 +86,10 @@ class PagingProperties {
 
         private CompletableFuture<Listing> list(AllocationFilter filter, int size, String token) {
             return cluster.queries.list(
-                    filter, new Queries.Place(size, token), Requests.Freshness.ANY, LocalCluster.deadline());
+                    filter,
+                    new AllocationQueryService.PageRequest(size, token),
+                    Requests.Freshness.ANY,
+                    LocalCluster.deadline());
         }
 
         private AllocationStream stream(AllocationFilter filter) {
@@ -99,7 +102,7 @@ class PagingProperties {
             String token = "";
             do {
                 Listing page = list(filter, random.nextInt(1, 30), token).join();
-                page.holdings().forEach(holding -> told.add(name(holding)));
+                page.allocations().forEach(holding -> told.add(name(holding)));
                 token = page.next();
                 changeSome(filter, throughout);
             } while (!token.isEmpty());
@@ -113,7 +116,7 @@ class PagingProperties {
                 String token;
                 do {
                     Listing page = stream.next().join();
-                    page.holdings().forEach(holding -> told.add(name(holding)));
+                    page.allocations().forEach(holding -> told.add(name(holding)));
                     token = page.next();
                     changeSome(filter, throughout);
                 } while (!token.isEmpty());

@@ -8,7 +8,7 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.query.Queries.Listing;
+import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.v1.AllocateRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,10 @@ class QueriesTest {
 
     private CompletableFuture<Listing> list(AllocationFilter filter, int size, String token) {
         return cluster.queries.list(
-                filter, new Queries.Place(size, token), Requests.Freshness.ANY, LocalCluster.deadline());
+                filter,
+                new AllocationQueryService.PageRequest(size, token),
+                Requests.Freshness.ANY,
+                LocalCluster.deadline());
     }
 
     private AllocationStream stream(AllocationFilter filter) {
@@ -69,8 +72,8 @@ class QueriesTest {
         String token = "";
         do {
             Listing page = list(filter, 3, token).join();
-            assertThat(page.holdings()).hasSizeLessThanOrEqualTo(3);
-            page.holdings()
+            assertThat(page.allocations()).hasSizeLessThanOrEqualTo(3);
+            page.allocations()
                     .forEach(holding -> all.add(holding.allocation().owner().subscriber()));
             token = page.next();
         } while (!token.isEmpty());
@@ -148,7 +151,7 @@ class QueriesTest {
         give("other", "new", "", "", 0);
 
         assertRefused(() -> list(ofPool, 1, token).join(), "page_token");
-        assertThat(list(ALL, 10, ofAll).join().holdings()).hasSize(1);
+        assertThat(list(ALL, 10, ofAll).join().allocations()).hasSize(1);
     }
 
     @Test
@@ -160,7 +163,7 @@ class QueriesTest {
         try (AllocationStream stream = stream(AllocationFilter.of("v4", "", "", 0))) {
             Listing page = stream.next().join();
             give("v4", "late", "", "", 0);
-            page.holdings()
+            page.allocations()
                     .forEach(holding -> told.add(holding.allocation().owner().subscriber()));
             assertThat(page.next()).isEmpty();
         }
@@ -170,7 +173,7 @@ class QueriesTest {
     @Test
     void streams_areBounded_andEndWhenTheyAreClosed() {
         List<AllocationStream> open = new ArrayList<>();
-        for (int i = 0; i < Queries.STREAMS_MAX; i++) {
+        for (int i = 0; i < AllocationQueryService.STREAMS_MAX; i++) {
             open.add(stream(ALL));
         }
         assertThatThrownBy(() -> stream(ALL))
@@ -184,7 +187,7 @@ class QueriesTest {
 
     @Test
     void streamsThatFail_takeNoPlace() {
-        for (int i = 0; i <= Queries.STREAMS_MAX; i++) {
+        for (int i = 0; i <= AllocationQueryService.STREAMS_MAX; i++) {
             assertRefused(() -> stream(AllocationFilter.of("none", "", "", 0)), "pool_id");
         }
     }

@@ -49,7 +49,7 @@ final class DemandedCatalogueTest extends LookupFixture {
         CommandRouter owner = (segment, commandId, command, deadline) -> CompletableFuture.completedFuture(
                 new CommandResult(ownersWord(((FindIsp) command).id()), new Token(0, 1, 1)));
 
-        CatalogueDirectory directory = c.directory.further();
+        CatalogueDirectory directory = c.directory.catalogueDirectory();
         groups = new PoolGroupService(
                 directory,
                 c.directory,
@@ -61,7 +61,7 @@ final class DemandedCatalogueTest extends LookupFixture {
     }
 
     private Outcome ownersWord(String id) {
-        IspEntry isp = a.directory.further().isp(id);
+        IspEntry isp = a.directory.catalogueDirectory().isp(id);
         return isp == null
                 ? new Outcome.Rejected(Reason.NO_SUCH_RECORD, "id", "there is none")
                 : new Outcome.IspAccepted(false, isp);

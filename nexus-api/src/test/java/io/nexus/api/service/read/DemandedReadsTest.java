@@ -17,9 +17,9 @@ import io.nexus.api.service.pool.PoolReader.PoolListing;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.query.AllocationFilter;
+import io.nexus.api.service.query.AllocationQueryService;
+import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.service.query.AllocationStream;
-import io.nexus.api.service.query.Queries;
-import io.nexus.api.service.query.Queries.Listing;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Family;
@@ -47,7 +47,7 @@ final class DemandedReadsTest extends LookupFixture {
     private static final Freshness HALF_AN_HOUR = new Freshness("", TimeUnit.MINUTES.toMillis(30), false);
 
     private final AtomicInteger timesListed = new AtomicInteger();
-    private Queries lists;
+    private AllocationQueryService lists;
     private PoolReader pools;
 
     @BeforeEach
@@ -55,12 +55,14 @@ final class DemandedReadsTest extends LookupFixture {
         lab.owners.put(0, "a");
         ReplicaFreshness ages = new ReplicaFreshness(c.store, c, c, c.lookups);
         PoolDirectory directory = counted();
-        lists = new Queries(ages, directory, c.directory.further(), InstantSource.system(), c.threads);
+        lists = new AllocationQueryService(
+                ages, directory, c.directory.catalogueDirectory(), InstantSource.system(), c.threads);
         CommandRouter none = (segment, commandId, command, deadline) -> {
             throw new AssertionError("nothing is written");
         };
         CommandIds ids = new CommandIds();
-        PoolResolver poolResolver = new PoolResolver(c.directory, c.directory.further(), none, ids, System::nanoTime);
+        PoolResolver poolResolver =
+                new PoolResolver(c.directory, c.directory.catalogueDirectory(), none, ids, System::nanoTime);
         pools = new PoolReader(
                 new PoolService(directory, poolResolver, none, ids, ages, new SingleReplicaPools(c, 3), c.lookups),
                 new LookupService(c.lookups, poolResolver, c.directory, "c"));
@@ -93,7 +95,7 @@ final class DemandedReadsTest extends LookupFixture {
                 .hasMessageContaining("behind its leader");
         a.kill();
         assertProblem(pools.list("", written, inHalfASecond()), Reason.STALE_READ);
-        assertThat(join(list(OF_V4, Freshness.ANY, soon())).holdings()).isEmpty();
+        assertThat(join(list(OF_V4, Freshness.ANY, soon())).allocations()).isEmpty();
     }
 
     @Test
@@ -105,7 +107,7 @@ final class DemandedReadsTest extends LookupFixture {
         rebuild(a, kept.seq());
         assertProblem(list(OF_V4, atLeast(lost), soon()), Reason.WRITE_LOST);
         assertProblem(pools.get("v4", atLeast(lost), soon()), Reason.WRITE_LOST);
-        assertProblem(c.lookups.past(past, new ReadConsistency(lost, 0, false), soon()), Reason.WRITE_LOST);
+        assertProblem(c.lookups.history(past, new ReadConsistency(lost, 0, false), soon()), Reason.WRITE_LOST);
     }
 
     @Test
@@ -209,7 +211,7 @@ final class DemandedReadsTest extends LookupFixture {
     void streamsThatWaitForOwners_areBounded() {
         Step alice = one.allocate(V4, "alice");
         List<CompletableFuture<AllocationStream>> waiting = new ArrayList<>();
-        for (int i = 0; i < Queries.STREAMS_MAX; i++) {
+        for (int i = 0; i < AllocationQueryService.STREAMS_MAX; i++) {
             waiting.add(lists.stream(OF_V4, "", atLeast(alice.after().token()), soon()));
         }
         assertProblem(lists.stream(OF_V4, "", Freshness.ANY, soon()), Reason.OVERLOADED);
@@ -238,7 +240,7 @@ final class DemandedReadsTest extends LookupFixture {
         lab.owners.remove(0);
         assertProblem(list(OF_YOUNG, Freshness.ANY, inHalfASecond()), Reason.OWNER_UNREACHABLE);
         c.copy(entered);
-        assertThat(join(list(OF_YOUNG, Freshness.ANY, soon())).holdings()).isEmpty();
+        assertThat(join(list(OF_YOUNG, Freshness.ANY, soon())).allocations()).isEmpty();
     }
 
     @Test
@@ -276,7 +278,7 @@ final class DemandedReadsTest extends LookupFixture {
         c.copy(alice);
         c.suspect.add(1);
         assertProblem(list(OF_V4, atLeast(alice.after().token()), soon()), Reason.STALE_READ);
-        assertThat(join(list(OF_V4, Freshness.ANY, soon())).holdings()).hasSize(1);
+        assertThat(join(list(OF_V4, Freshness.ANY, soon())).allocations()).hasSize(1);
     }
 
     @Test
@@ -299,7 +301,7 @@ final class DemandedReadsTest extends LookupFixture {
     }
 
     private CompletableFuture<Listing> list(AllocationFilter filter, Freshness freshness, long deadlineNanos) {
-        return lists.list(filter, new Queries.Place(0, ""), freshness, deadlineNanos);
+        return lists.list(filter, new AllocationQueryService.PageRequest(0, ""), freshness, deadlineNanos);
     }
 
     private static Freshness atLeast(Token token) {
@@ -307,7 +309,7 @@ final class DemandedReadsTest extends LookupFixture {
     }
 
     private static List<String> subscribers(Listing listing) {
-        return listing.holdings().stream()
+        return listing.allocations().stream()
                 .map(holding -> holding.allocation().owner().subscriber())
                 .toList();
     }

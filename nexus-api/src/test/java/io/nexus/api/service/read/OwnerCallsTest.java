@@ -15,7 +15,7 @@ import io.nexus.api.peer.v1.OwnerLookupsRequest;
 import io.nexus.api.peer.v1.OwnerQuestion;
 import io.nexus.api.peer.v1.OwnerReadServiceGrpc;
 import io.nexus.api.peer.v1.OwnerReply;
-import io.nexus.api.service.read.LeaderReadBatcher.Heard;
+import io.nexus.api.service.read.LeaderReadBatcher.Result;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -100,12 +100,12 @@ class OwnerCallsTest {
         server.shutdownNow();
     }
 
-    private CompletableFuture<Heard> ask(String subscriber, int segment, long nanos) {
+    private CompletableFuture<Result> ask(String subscriber, int segment, long nanos) {
         OwnerQuestion question = OwnerQuestion.newBuilder()
                 .addSegments(segment)
                 .setSubscriber(subscriber)
                 .build();
-        return calls.ask("b", question, nanos);
+        return calls.send("b", question, nanos);
     }
 
     private Arrived next() throws InterruptedException {
@@ -116,7 +116,7 @@ class OwnerCallsTest {
 
     @Test
     void whatComesUpMeanwhile_travelsTogether_andEachHearsItsOwnAnswer() throws Exception {
-        List<CompletableFuture<Heard>> heard = new ArrayList<>();
+        List<CompletableFuture<Result>> heard = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             heard.add(ask("sub-" + i, 1, PATIENCE));
         }
@@ -130,16 +130,16 @@ class OwnerCallsTest {
         rest.answer();
         List.of(first.get(0), first.get(1), first.get(3)).forEach(Arrived::answer);
         for (int i = 0; i < 50; i++) {
-            Heard answer = heard.get(i).get(20, TimeUnit.SECONDS);
-            assertThat(answer.isFinal()).isTrue();
-            assertThat(answer.why()).endsWith("rejected the read: sub-" + i);
+            Result answer = heard.get(i).get(20, TimeUnit.SECONDS);
+            assertThat(answer.isPermanent()).isTrue();
+            assertThat(answer.failure()).endsWith("rejected the read: sub-" + i);
         }
         assertThat(heard.get(50).get(20, TimeUnit.SECONDS).reply()).isNotNull();
     }
 
     @Test
     void aSegmentWithoutAnAnswer_delaysNoOther_andIsGivenUpInTime() throws Exception {
-        List<CompletableFuture<Heard>> silent = new ArrayList<>();
+        List<CompletableFuture<Result>> silent = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             silent.add(ask("sub-" + i, 1, TimeUnit.MILLISECONDS.toNanos(300)));
         }
@@ -147,16 +147,16 @@ class OwnerCallsTest {
             Arrived unanswered = next();
             assertThat(unanswered.request.getQuestionsCount()).isEqualTo(1);
         }
-        CompletableFuture<Heard> other = ask("known", 2, PATIENCE);
+        CompletableFuture<Result> other = ask("known", 2, PATIENCE);
         next().answer();
         assertThat(other.get(20, TimeUnit.SECONDS).reply()).isNotNull();
-        for (CompletableFuture<Heard> one : silent) {
-            Heard answer = one.get(20, TimeUnit.SECONDS);
+        for (CompletableFuture<Result> one : silent) {
+            Result answer = one.get(20, TimeUnit.SECONDS);
             assertThat(answer.reply()).isNull();
-            assertThat(answer.isFinal()).isFalse();
-            assertThat(answer.why()).contains("did not answer");
+            assertThat(answer.isPermanent()).isFalse();
+            assertThat(answer.failure()).contains("did not answer");
         }
-        CompletableFuture<Heard> later = ask("known", 1, PATIENCE);
+        CompletableFuture<Result> later = ask("known", 1, PATIENCE);
         await().until(() -> {
             Arrived one = arrived.poll();
             if (one != null) {
@@ -169,14 +169,14 @@ class OwnerCallsTest {
 
     @Test
     void aNodeThatLeft_orIsGone_isNoAnswer() throws Exception {
-        CompletableFuture<Heard> left =
-                calls.ask("c", OwnerQuestion.newBuilder().addSegments(1).build(), PATIENCE);
-        assertThat(left.get(20, TimeUnit.SECONDS).why()).isEqualTo("node c left the cluster");
-        CompletableFuture<Heard> cut = ask("sub", 1, PATIENCE);
+        CompletableFuture<Result> left =
+                calls.send("c", OwnerQuestion.newBuilder().addSegments(1).build(), PATIENCE);
+        assertThat(left.get(20, TimeUnit.SECONDS).failure()).isEqualTo("node c left the cluster");
+        CompletableFuture<Result> cut = ask("sub", 1, PATIENCE);
         next();
         server.shutdownNow();
-        Heard heard = cut.get(20, TimeUnit.SECONDS);
+        Result heard = cut.get(20, TimeUnit.SECONDS);
         assertThat(heard.reply()).isNull();
-        assertThat(heard.isFinal()).isFalse();
+        assertThat(heard.isPermanent()).isFalse();
     }
 }

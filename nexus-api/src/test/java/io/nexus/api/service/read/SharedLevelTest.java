@@ -36,9 +36,9 @@ final class SharedLevelTest {
 
     @Test
     void whoComesWhileTheOwnersAreAsked_sharesTheNextQuestion() {
-        CompletableFuture<Map<Integer, Long>> first = level.of(ALL);
+        CompletableFuture<Map<Integer, Long>> first = level.join(ALL);
         List<CompletableFuture<Map<Integer, Long>>> others =
-                Stream.generate(() -> level.of(ALL)).limit(20).toList();
+                Stream.generate(() -> level.join(ALL)).limit(20).toList();
         assertThat(asked()).isEqualTo(1);
         answer(0, 7);
         assertThat(first).isCompletedWithValue(Map.of(1, 7L));
@@ -50,16 +50,16 @@ final class SharedLevelTest {
 
     @Test
     void oneOfManyWhoWereJustAnswered_waitsForTheOthers_butNotForLong() {
-        level.of(ALL);
-        level.of(ALL);
-        level.of(ALL);
+        level.join(ALL);
+        level.join(ALL);
+        level.join(ALL);
         answer(0, 7);
         answer(1, 8); // for two
-        CompletableFuture<Map<Integer, Long>> one = level.of(ALL);
+        CompletableFuture<Map<Integer, Long>> one = level.join(ALL);
         Awaitility.await("he is not left alone").atMost(30, TimeUnit.SECONDS).until(() -> asked() == 3);
         answer(2, 9);
         assertThat(one).isCompletedWithValue(Map.of(1, 9L));
-        CompletableFuture<Map<Integer, Long>> alone = level.of(ALL);
+        CompletableFuture<Map<Integer, Long>> alone = level.join(ALL);
         assertThat(asked()).as("who comes alone again and again does not wait").isEqualTo(4);
         answer(3, 10);
         assertThat(alone).isCompleted();
@@ -68,9 +68,9 @@ final class SharedLevelTest {
     /** As the threads for lookups do with what one of them hands over. */
     @Test
     void thousandsWhoGoOnAtOnce_areAllAnswered() {
-        level.of(ALL);
+        level.join(ALL);
         List<CompletableFuture<Integer>> many = Stream.generate(
-                        () -> level.of(ALL).thenApplyAsync(Map::size, Runnable::run))
+                        () -> level.join(ALL).thenApplyAsync(Map::size, Runnable::run))
                 .limit(100_000)
                 .toList();
         answer(0, 7);
@@ -80,8 +80,8 @@ final class SharedLevelTest {
 
     @Test
     void slowOwner_holdsUpNoOtherSegments_andOneThatFailsLeavesNobodyLevel() {
-        CompletableFuture<Map<Integer, Long>> slow = level.of(Set.of(1));
-        CompletableFuture<Map<Integer, Long>> other = level.of(Set.of(2));
+        CompletableFuture<Map<Integer, Long>> slow = level.join(Set.of(1));
+        CompletableFuture<Map<Integer, Long>> other = level.join(Set.of(2));
         questions.get(1).completeExceptionally(new IllegalStateException("no owner"));
         assertThat(other).isCompletedWithValue(Map.of());
         assertThat(slow).isNotDone();
@@ -92,7 +92,7 @@ final class SharedLevelTest {
         ReadBarrierBatcher faulty = new ReadBarrierBatcher(segments -> {
             throw new IllegalStateException("a fault");
         });
-        assertThat(faulty.of(ALL)).isCompletedWithValue(Map.of());
-        assertThat(faulty.of(ALL)).isCompletedWithValue(Map.of());
+        assertThat(faulty.join(ALL)).isCompletedWithValue(Map.of());
+        assertThat(faulty.join(ALL)).isCompletedWithValue(Map.of());
     }
 }

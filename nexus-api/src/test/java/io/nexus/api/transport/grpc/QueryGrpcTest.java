@@ -130,7 +130,7 @@ final class QueryGrpcTest {
 
     @Test
     void stream_thatIsCancelled_givesItsPlaceBack() throws Exception {
-        for (int i = 0; i < 3 * io.nexus.api.service.query.Queries.STREAMS_MAX; i++) {
+        for (int i = 0; i < 3 * io.nexus.api.service.query.AllocationQueryService.STREAMS_MAX; i++) {
             OneByOne reader = new OneByOne();
             reader.cancelsAfterFirst = true;
             QueryServiceGrpc.newStub(channel).streamAllocations(ListAllocationsRequest.getDefaultInstance(), reader);

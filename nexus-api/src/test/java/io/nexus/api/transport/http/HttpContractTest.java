@@ -108,7 +108,7 @@ final class HttpContractTest {
         Answer found = nexus.get("/lookup?subscriber_id=a&max_staleness_ms=500&owner=true");
         assertThat(found.header("X-Nexus-Staleness-Ms")).isEqualTo("250");
         assertThat(nexus.cluster.lookups.lastDemand().maxStalenessMillis()).isEqualTo(500);
-        assertThat(nexus.cluster.lookups.lastDemand().owner()).isTrue();
+        assertThat(nexus.cluster.lookups.lastDemand().linearizable()).isTrue();
         nexus.cluster.lookups.staleness(-1);
         assertThat(nexus.get("/lookup?subscriber_id=a").header("X-Nexus-Staleness-Ms"))
                 .isEqualTo("-1");

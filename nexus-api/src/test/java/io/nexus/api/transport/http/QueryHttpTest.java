@@ -143,7 +143,7 @@ class QueryHttpTest {
             ReadConsistency demand = http.cluster.lookups.lastDemand();
             assertThat(demand.token().encode()).as(path).isEqualTo(token);
             assertThat(demand.maxStalenessMillis()).as(path).isEqualTo(i + 1);
-            assertThat(demand.owner()).as(path).isTrue();
+            assertThat(demand.linearizable()).as(path).isTrue();
         }
     }
 

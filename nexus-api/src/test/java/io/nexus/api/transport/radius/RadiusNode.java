@@ -75,7 +75,7 @@ final class RadiusNode implements AutoCloseable {
         return cluster.lookupService
                 .bySubscriber(subscriber, null, Requests.Freshness.ANY, LocalCluster.deadline())
                 .join()
-                .holdings();
+                .allocations();
     }
 
     @Override

@@ -136,9 +136,9 @@ public final class ApiV1Json {
         }
         return json.put("size", view.usage().size())
                 .put("allocated", view.usage().allocated())
-                .put("resting", view.usage().resting())
+                .put("resting", view.usage().onHold())
                 .put("utilization", view.utilization())
-                .put("threshold_crossed", view.usage().crossed())
+                .put("threshold_crossed", view.usage().crossedThreshold())
                 .put("state", view.state())
                 .set("forecast", forecast(view.forecast()));
     }
@@ -148,7 +148,7 @@ public final class ApiV1Json {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("cidr", (range == null ? view.entry().spec().staying() : range.subnet()).toString())
-                .put("allocated", view.usage().leaving());
+                .put("allocated", view.usage().toVacate());
         if (range != null) {
             json.put("range", range.staying().firstToLast());
         }

@@ -37,7 +37,7 @@ record AllocateConflicts(LookupService lookups) {
         long now = System.nanoTime();
         long lookupDeadlineNanos = now + Math.min(deadlineNanos - now, LOOKUP_TIMEOUT_NANOS);
         return lookups.bySubscriber(request.getSubscriberId(), null, Requests.Freshness.ANY, lookupDeadlineNanos)
-                .thenApply(found -> found.holdings().stream()
+                .thenApply(found -> found.allocations().stream()
                         .anyMatch(view -> !view.allocation().poolId().equals(request.getPoolId())))
                 .exceptionally(unknown -> true)
                 .thenApply(holdsElsewhere -> holdsElsewhere ? UNPROCESSABLE : usualStatus);

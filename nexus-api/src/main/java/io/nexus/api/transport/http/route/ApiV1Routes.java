@@ -230,15 +230,17 @@ public final class ApiV1Routes {
 
     private void sendLookupResult(Exchange exchange, Found found, boolean all) {
         ObjectNode asOf = exchange.asOf(found.asOf());
-        if (found.holdings().isEmpty()) {
+        if (found.allocations().isEmpty()) {
             exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "No allocation matches the request."), asOf);
         } else if (all) {
             exchange.json(
-                    200, ApiV1Json.allocations(found.holdings(), pools::leader).setAll(asOf));
+                    200,
+                    ApiV1Json.allocations(found.allocations(), pools::leader).setAll(asOf));
         } else {
             exchange.json(
                     200,
-                    ApiV1Json.allocation(found.holdings().get(0), pools::leader).setAll(asOf));
+                    ApiV1Json.allocation(found.allocations().get(0), pools::leader)
+                            .setAll(asOf));
         }
     }
 

@@ -66,7 +66,7 @@ public final class HistoryRoutes {
                 dryRuns.predict(request, exchange.deadlineNanos())
                         .thenCombine(
                                 lookups.explainSubscriber(request.getSubscriberId(), exchange.deadlineNanos()),
-                                (dryRun, explained) -> explained.with(dryRun)),
+                                (dryRun, explained) -> explained.withDryRuns(dryRun)),
                 explained -> exchange.json(200, ProtoJson.of(HistoryMapper.response(explained))));
     }
 
@@ -83,7 +83,7 @@ public final class HistoryRoutes {
         long fromMillis = at != null ? at : from != null ? from : 0;
         long toMillis = at != null ? fromMillis + 1 : to != null ? to : Long.MAX_VALUE;
         Requests.HistoryRequest query = new Requests.HistoryRequest(exchange.path("ip"), space, fromMillis, toMillis);
-        exchange.respond(lookups.whoHad(query, exchange.freshness(), exchange.deadlineNanos()), found -> {
+        exchange.respond(lookups.history(query, exchange.freshness(), exchange.deadlineNanos()), found -> {
             WhoHadResponse history = HistoryMapper.response(found);
             exchange.asOf(found.asOf());
             if (csv) {

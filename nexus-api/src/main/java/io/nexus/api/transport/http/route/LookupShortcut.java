@@ -64,7 +64,7 @@ public final class LookupShortcut extends Handler.Wrapper {
         CompletableFuture<Found> lookup =
                 lookups.bySubscriber(subscriber, null, ANY_FRESHNESS, startNanos + timeout.toNanos());
         boolean isImmediate = lookup.isDone() && !lookup.isCompletedExceptionally();
-        if (!isImmediate || lookup.join().holdings().isEmpty()) {
+        if (!isImmediate || lookup.join().allocations().isEmpty()) {
             request.setAttribute(LOOKUP_ATTRIBUTE, lookup);
             return super.handle(request, response, callback);
         }
@@ -94,7 +94,7 @@ public final class LookupShortcut extends Handler.Wrapper {
     }
 
     private void write(Found found, Response response, Callback callback) {
-        AllocationView newest = found.holdings().get(0);
+        AllocationView newest = found.allocations().get(0);
         long stalenessMillis = found.stalenessMillis();
         String position = positions.get(found.asOf());
         ObjectNode body = ApiV1Json.allocation(newest, pools::leader).setAll(ApiV1Json.asOf(stalenessMillis, position));

@@ -12,9 +12,9 @@ import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.query.AllocationFilter;
+import io.nexus.api.service.query.AllocationQueryService;
+import io.nexus.api.service.query.AllocationQueryService.Listing;
 import io.nexus.api.service.query.AllocationStream;
-import io.nexus.api.service.query.Queries;
-import io.nexus.api.service.query.Queries.Listing;
 import io.nexus.api.transport.http.json.ApiV1Json;
 import io.nexus.api.transport.http.json.JsonFields;
 import java.io.IOException;
@@ -41,11 +41,11 @@ public final class QueryRoutes {
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})([smhd]?)");
     private static final Map<String, String> FIELD_NAMES = Map.of("expiring_within_seconds", "within");
 
-    private final Queries queries;
+    private final AllocationQueryService queries;
     private final BngReleaseService bngReleases;
     private final PoolService pools;
 
-    public QueryRoutes(Queries queries, BngReleaseService bngReleases, PoolService pools) {
+    public QueryRoutes(AllocationQueryService queries, BngReleaseService bngReleases, PoolService pools) {
         this.queries = queries;
         this.bngReleases = bngReleases;
         this.pools = pools;
@@ -105,7 +105,8 @@ public final class QueryRoutes {
             exchange.respond(
                     queries.list(
                             filter,
-                            new Queries.Place((int) Math.max(-1, Math.min(size, Integer.MAX_VALUE)), pageToken),
+                            new AllocationQueryService.PageRequest(
+                                    (int) Math.max(-1, Math.min(size, Integer.MAX_VALUE)), pageToken),
                             exchange.freshness(),
                             exchange.deadlineNanos()),
                     listing -> {
@@ -116,7 +117,7 @@ public final class QueryRoutes {
     }
 
     private ObjectNode page(Listing listing) {
-        ObjectNode json = ApiV1Json.allocations(listing.holdings(), pools::leader);
+        ObjectNode json = ApiV1Json.allocations(listing.allocations(), pools::leader);
         if (!listing.next().isEmpty()) {
             json.put("next_page_token", listing.next());
         }
@@ -155,7 +156,7 @@ public final class QueryRoutes {
         String nextPageToken;
         do {
             Listing page = stream.next().join();
-            for (AllocationView view : page.holdings()) {
+            for (AllocationView view : page.allocations()) {
                 write(out, formatter.apply(view));
             }
             out.flush();

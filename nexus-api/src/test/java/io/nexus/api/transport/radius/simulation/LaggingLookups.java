@@ -59,8 +59,8 @@ final class LaggingLookups implements Lookups {
     }
 
     @Override
-    public Optional<LookupResult> atHand(String subscriber, List<String> poolIds) {
-        return replica.atHand(subscriber, poolIds);
+    public Optional<LookupResult> bySubscriberCached(String subscriber, List<String> poolIds) {
+        return replica.bySubscriberCached(subscriber, poolIds);
     }
 
     @Override
@@ -69,17 +69,17 @@ final class LaggingLookups implements Lookups {
     }
 
     @Override
-    public CompletableFuture<LookupResult> known(String subscriber) {
-        return replica.known(subscriber);
+    public CompletableFuture<LookupResult> bySubscriberLocal(String subscriber) {
+        return replica.bySubscriberLocal(subscriber);
     }
 
     @Override
-    public CompletableFuture<HistoryResult> past(HistoryQuery question, ReadConsistency demand, long deadline) {
-        return leaders.past(question, demand, deadline);
+    public CompletableFuture<HistoryResult> history(HistoryQuery question, ReadConsistency demand, long deadline) {
+        return leaders.history(question, demand, deadline);
     }
 
     @Override
-    public CompletableFuture<Map<Integer, Long>> level(
+    public CompletableFuture<Map<Integer, Long>> awaitConsistency(
             ReadConsistency demand, Supplier<Set<Integer>> segments, long deadline) {
         throw new UnsupportedOperationException("the simulated replica cannot catch up on demand");
     }
@@ -100,7 +100,7 @@ final class LaggingLookups implements Lookups {
     }
 
     @Override
-    public void together(Runnable lookups) {
+    public void runBatch(Runnable lookups) {
         lookups.run();
     }
 }

@@ -59,15 +59,15 @@ final class SimulatedNode {
         LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
         SteadyCluster view = new SteadyCluster(LocalCluster.NODE, LocalCluster.plan());
         CommandIds ids = new CommandIds();
-        PoolResolver poolResolver = new PoolResolver(directory, directory.further(), router, ids, nanoClock);
+        PoolResolver poolResolver = new PoolResolver(directory, directory.catalogueDirectory(), router, ids, nanoClock);
         ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
         allocations = new AllocationService(new AllocationService.Dependencies(
                 poolResolver, new PoolGroupReader(replica, directory, Runnable::run), router, ids, lagging, meters));
         lookups = new LookupService(lagging, poolResolver, directory, LocalCluster.NODE);
         pools = new PoolService(directory, poolResolver, router, ids, ages, new SingleReplicaPools(view, 3), lagging);
         catalogue = new CatalogueServices(
-                new PoolGroupService(directory.further(), directory, ages, poolResolver, router, ids),
-                new IspService(directory.further(), ages, router, ids),
+                new PoolGroupService(directory.catalogueDirectory(), directory, ages, poolResolver, router, ids),
+                new IspService(directory.catalogueDirectory(), ages, router, ids),
                 ages);
         gateways = new BngReleaseService(directory, poolResolver, router, ids);
     }

@@ -8,7 +8,7 @@ import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
-import io.nexus.api.service.directory.PoolDirectory.PoolUse;
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -31,35 +31,35 @@ import org.jspecify.annotations.Nullable;
  * Lists the allocations in this node's store, page by page or as a stream. Thread-safe; never blocks, because the
  * executor does the reading. Futures fail with {@link ProblemException}.
  */
-public final class Queries {
-    public static final int PAGE_DEFAULT = 100;
-    public static final int PAGE_MAX = 1_000;
+public final class AllocationQueryService {
+    public static final int PAGE_SIZE_DEFAULT = 100;
+    public static final int PAGE_SIZE_MAX = 1_000;
     /**
      * The maximum number of streams that are open or waiting at a read barrier. Each may hold a snapshot or a thread.
      */
     public static final int STREAMS_MAX = 8;
 
-    private final ReplicaFreshness ages;
+    private final ReplicaFreshness replicas;
     private final PoolDirectory pools;
-    private final CatalogueDirectory groups;
+    private final CatalogueDirectory catalogue;
     private final InstantSource clock;
     private final Executor executor;
-    private final Semaphore streams = new Semaphore(STREAMS_MAX);
+    private final Semaphore streamPermits = new Semaphore(STREAMS_MAX);
 
     /**
      * Creates the service.
      *
      * @param executor may block; throws a {@link ProblemException} when it is overloaded
      */
-    public Queries(
-            ReplicaFreshness ages,
+    public AllocationQueryService(
+            ReplicaFreshness replicas,
             PoolDirectory pools,
-            CatalogueDirectory groups,
+            CatalogueDirectory catalogue,
             InstantSource clock,
             Executor executor) {
-        this.ages = ages;
+        this.replicas = replicas;
         this.pools = pools;
-        this.groups = groups;
+        this.catalogue = catalogue;
         this.clock = clock;
         this.executor = executor;
     }
@@ -69,47 +69,47 @@ public final class Queries {
      *
      * @param next the token of the next page; empty on the last page
      */
-    public record Listing(List<AllocationView> holdings, String next, List<ReadPosition> asOf, String answeredBy) {}
+    public record Listing(List<AllocationView> allocations, String next, List<ReadPosition> asOf, String answeredBy) {}
 
     /**
      * Selects a page.
      *
-     * @param size the maximum number of allocations; 0 means {@value #PAGE_DEFAULT}
+     * @param size the maximum number of allocations; 0 means {@value #PAGE_SIZE_DEFAULT}
      * @param token the token from the previous page; empty for the first page
      */
-    public record Place(int size, String token) {}
+    public record PageRequest(int size, String token) {}
 
     /** Reads one page from the live rows, without a snapshot. */
     public CompletableFuture<Listing> list(
-            AllocationFilter filter, Place place, Requests.Freshness freshness, long deadlineNanos) {
+            AllocationFilter filter, PageRequest pageRequest, Requests.Freshness freshness, long deadlineNanos) {
         try {
-            if (place.size < 0 || place.size > PAGE_MAX) {
-                throw Problem.field("page_size", "%d is not between 1 and %d.", place.size, PAGE_MAX)
+            if (pageRequest.size < 0 || pageRequest.size > PAGE_SIZE_MAX) {
+                throw Problem.field("page_size", "%d is not between 1 and %d.", pageRequest.size, PAGE_SIZE_MAX)
                         .exception();
             }
-            PageToken from = PageToken.parse(place.token, filter.fingerprint());
-            int max = place.size == 0 ? PAGE_DEFAULT : place.size;
-            return once(filter, freshness, deadlineNanos)
-                    .thenApplyAsync(copies -> page(filter, from, max, copies), executor);
+            PageToken from = PageToken.parse(pageRequest.token, filter.fingerprint());
+            int max = pageRequest.size == 0 ? PAGE_SIZE_DEFAULT : pageRequest.size;
+            return awaitFreshness(filter, freshness, deadlineNanos)
+                    .thenApplyAsync(caughtUp -> page(filter, from, max, caughtUp), executor);
         } catch (ProblemException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private Listing page(AllocationFilter filter, PageToken from, int max, ReplicaFreshness copies) {
-        List<PoolEntry> wanted = pools(filter, from);
-        Map<Integer, ReadPosition> asOf = copies.now();
-        PageReader reader = new PageReader(filter, clock.millis(), ages.store()::segment);
-        return listing(filter, reader.read(wanted, from, max), asOf);
+    private Listing page(AllocationFilter filter, PageToken from, int max, ReplicaFreshness caughtUp) {
+        List<PoolEntry> selected = pools(filter, from);
+        Map<Integer, ReadPosition> asOf = caughtUp.positions();
+        PageReader reader = new PageReader(filter, clock.millis(), replicas.store()::segment);
+        return listing(filter, reader.read(selected, from, max), asOf);
     }
 
     Listing listing(AllocationFilter filter, PageReader.Page page, Map<Integer, ReadPosition> asOf) {
         PageToken next = page.next();
         return new Listing(
-                page.holdings(),
-                next == null ? "" : next.text(filter.fingerprint()),
-                ReplicaFreshness.pick(asOf, page.segments().isEmpty() ? Set.of(META_SEGMENT) : page.segments()),
-                ages.selfId());
+                page.allocations(),
+                next == null ? "" : next.encode(filter.fingerprint()),
+                ReplicaFreshness.select(asOf, page.segments().isEmpty() ? Set.of(META_SEGMENT) : page.segments()),
+                replicas.selfId());
     }
 
     /**
@@ -120,7 +120,7 @@ public final class Queries {
      */
     public CompletableFuture<AllocationStream> stream(
             AllocationFilter filter, String token, Requests.Freshness freshness, long deadlineNanos) {
-        if (!streams.tryAcquire()) { // before the read barrier, because waiting for it may hold a caller's thread
+        if (!streamPermits.tryAcquire()) { // before the read barrier, because waiting for it may hold a caller's thread
             return CompletableFuture.failedFuture(Problem.retry(
                             Reason.OVERLOADED,
                             Duration.ofSeconds(5),
@@ -129,41 +129,42 @@ public final class Queries {
                             STREAMS_MAX)
                     .exception());
         }
-        return once(filter, freshness, deadlineNanos)
-                .thenApply(copies -> stream(filter, PageToken.parse(token, filter.fingerprint()), copies))
+        return awaitFreshness(filter, freshness, deadlineNanos)
+                .thenApply(caughtUp -> stream(filter, PageToken.parse(token, filter.fingerprint()), caughtUp))
                 .whenComplete((stream, failure) -> {
                     if (stream == null) {
-                        streams.release();
+                        streamPermits.release();
                     }
                 });
     }
 
-    private AllocationStream stream(AllocationFilter filter, PageToken from, ReplicaFreshness copies) {
-        Map<Integer, ReadPosition> now = copies.now();
-        List<PoolEntry> wanted = pools(filter, from); // reports an invalid request before the first page
-        Set<Integer> segments = wanted.stream().map(PoolEntry::segment).collect(Collectors.toSet());
+    private AllocationStream stream(AllocationFilter filter, PageToken from, ReplicaFreshness caughtUp) {
+        Map<Integer, ReadPosition> positions = caughtUp.positions();
+        List<PoolEntry> selected = pools(filter, from); // reports an invalid request before the first page
+        Set<Integer> segments = selected.stream().map(PoolEntry::segment).collect(Collectors.toSet());
         segments.add(META_SEGMENT);
-        return new AllocationStream(this, copies, filter, from, ReplicaFreshness.pick(now, segments), streams::release);
+        return new AllocationStream(
+                this, caughtUp, filter, from, ReplicaFreshness.select(positions, segments), streamPermits::release);
     }
 
-    private CompletableFuture<ReplicaFreshness> once(
+    private CompletableFuture<ReplicaFreshness> awaitFreshness(
             AllocationFilter filter, Requests.Freshness freshness, long deadlineNanos) {
         String id = filter.poolId();
-        boolean isKnown = id == null || groups.group(id) != null || pools.byId(id) != null;
-        return ages.once(freshness, isKnown, () -> segments(filter), deadlineNanos);
+        boolean isKnown = id == null || catalogue.group(id) != null || pools.byId(id) != null;
+        return replicas.await(freshness, isKnown, () -> segments(filter), deadlineNanos);
     }
 
-    /** Returns the segments to catch up; see {@link io.nexus.api.service.read.ConsistencyWaiter#level}. */
+    /** Returns the segments to catch up; see {@link io.nexus.api.service.read.ConsistencyWaiter#awaitConsistency}. */
     private Set<Integer> segments(AllocationFilter filter) {
         String id = filter.poolId();
-        if (id != null && groups.group(id) == null) {
+        if (id != null && catalogue.group(id) == null) {
             PoolEntry pool = pools.byId(id);
             if (pool == null) {
                 return Set.of();
             }
-            PoolUse use = pools.use(pool.instance());
-            boolean hasEnded = use != null && use.sealed(); // the pool may have been recreated in another segment
-            return hasEnded ? Set.of(pool.segment(), META_SEGMENT) : Set.of(pool.segment());
+            PoolUsage use = pools.usage(pool.instance());
+            boolean isSealed = use != null && use.sealed(); // the pool may have been recreated in another segment
+            return isSealed ? Set.of(pool.segment(), META_SEGMENT) : Set.of(pool.segment());
         }
         Set<Integer> segments =
                 pools(filter, PageToken.START).stream().map(PoolEntry::segment).collect(Collectors.toSet());
@@ -174,7 +175,7 @@ public final class Queries {
     /** Returns the pools that the filter selects, ordered by instance. */
     List<PoolEntry> pools(AllocationFilter filter, PageToken from) {
         String id = filter.poolId();
-        GroupEntry group = id == null ? null : groups.group(id);
+        GroupEntry group = id == null ? null : catalogue.group(id);
         if (id == null || group != null) {
             return pools.all().stream()
                     .filter(pool ->
@@ -187,7 +188,7 @@ public final class Queries {
             throw PoolResolver.noSuchPool("pool_id", id);
         }
         if (from != PageToken.START && from.instance() != pool.instance()) {
-            throw PageToken.wrong(
+            throw PageToken.invalid(
                     "The pool was deleted and recreated after this token was issued. Start the listing again.");
         }
         return List.of(pool);
