@@ -6,7 +6,7 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.AllocationService.Released;
 import io.nexus.api.service.allocation.AllocationService.Renewed;
-import io.nexus.api.service.lookup.LookupService.Found;
+import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.AllocateResponse;
@@ -66,7 +66,7 @@ public final class ProtoMapper {
         return response.build();
     }
 
-    public static LookupResponse response(Found found) {
+    public static LookupResponse response(LookupView found) {
         LookupResponse.Builder response = LookupResponse.newBuilder()
                 .setFound(!found.allocations().isEmpty())
                 .setStalenessMs(found.stalenessMillis())

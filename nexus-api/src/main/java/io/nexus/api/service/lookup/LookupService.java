@@ -55,16 +55,16 @@ public final class LookupService {
      *
      * @param allocations IPv4 before IPv6, then newest first; empty only if all relevant leaders confirmed that
      */
-    public record Found(List<AllocationView> allocations, List<ReadPosition> asOf, String answeredBy) {
+    public record LookupView(List<AllocationView> allocations, List<ReadPosition> asOf, String answeredBy) {
         /** Returns an upper bound on the age of the response, or -1 if it is unknown. */
         public long stalenessMillis() {
             return ReadPosition.stalenessMillis(asOf);
         }
 
-        private Found requestedAs(String subscriber) {
+        private LookupView requestedAs(String subscriber) {
             return allocations.isEmpty() || allocations.get(0).subscriber().equals(subscriber)
                     ? this
-                    : new Found(
+                    : new LookupView(
                             allocations.stream()
                                     .map(allocation -> allocation.requestedAs(subscriber))
                                     .toList(),
@@ -78,7 +78,7 @@ public final class LookupService {
      *
      * @param poolId the id of a pool or pool group; null for all pools
      */
-    public CompletableFuture<Found> bySubscriber(
+    public CompletableFuture<LookupView> bySubscriber(
             String subscriber, @Nullable String poolId, Requests.Freshness freshness, long deadlineNanos) {
         boolean isRestoring = isRestoring(poolId); // checked first, because a restore may finish during the lookup
         return guarded(() -> groupLookups.bySubscriber(
@@ -101,7 +101,7 @@ public final class LookupService {
      *
      * @param space empty for the default address space
      */
-    public CompletableFuture<Found> byAddress(
+    public CompletableFuture<LookupView> byAddress(
             String ip, String space, Requests.Freshness freshness, long deadlineNanos) {
         boolean isRestoring = isRestoring(space, ip);
         return guarded(() -> lookups.byAddress(
@@ -249,7 +249,7 @@ public final class LookupService {
     /**
      * @param isRestoring whether a restore is in progress, which makes an empty result inconclusive
      */
-    private Found toResponse(LookupResult result, boolean isRestoring) {
+    private LookupView toResponse(LookupResult result, boolean isRestoring) {
         if (result.allocations().isEmpty() && isRestoring) {
             throw Problem.retry(
                             Reason.SEGMENT_RECOVERING,
@@ -257,7 +257,7 @@ public final class LookupService {
                             "A pool is being restored from a backup, and its allocations are not complete yet. Retry shortly.")
                     .exception();
         }
-        return new Found(toViews(result), result.asOf(), selfId);
+        return new LookupView(toViews(result), result.asOf(), selfId);
     }
 
     private List<AllocationView> toViews(LookupResult result) {

@@ -12,7 +12,7 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
-import io.nexus.api.service.lookup.LookupService.Found;
+import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.pool.PoolReader;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.status.ClusterService;
@@ -209,7 +209,7 @@ public final class ApiV1Routes {
             return;
         }
         boolean all = exchange.flag("all");
-        CompletableFuture<Found> started = exchange.startedLookup();
+        CompletableFuture<LookupView> started = exchange.startedLookup();
         exchange.respond(
                 started != null
                         ? started
@@ -228,7 +228,7 @@ public final class ApiV1Routes {
                 found -> sendLookupResult(exchange, found, false));
     }
 
-    private void sendLookupResult(Exchange exchange, Found found, boolean all) {
+    private void sendLookupResult(Exchange exchange, LookupView found, boolean all) {
         ObjectNode asOf = exchange.asOf(found.asOf());
         if (found.allocations().isEmpty()) {
             exchange.fail(Problem.of(Reason.NO_SUCH_ALLOCATION, "No allocation matches the request."), asOf);

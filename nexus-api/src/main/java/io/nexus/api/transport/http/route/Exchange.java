@@ -10,7 +10,7 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
-import io.nexus.api.service.lookup.LookupService.Found;
+import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.transport.http.json.ApiV1Json;
 import io.nexus.api.transport.http.json.JsonFields;
@@ -236,7 +236,7 @@ public final class Exchange {
 
     /** Returns the lookup that {@link LookupShortcut} already started for this request, or null. */
     @Nullable
-    CompletableFuture<Found> startedLookup() {
+    CompletableFuture<LookupView> startedLookup() {
         return context.attribute(LookupShortcut.LOOKUP_ATTRIBUTE);
     }
 

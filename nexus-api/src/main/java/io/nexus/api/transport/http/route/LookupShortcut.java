@@ -7,7 +7,7 @@ import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.LastValueCache;
 import io.nexus.api.service.Requests.Freshness;
 import io.nexus.api.service.lookup.LookupService;
-import io.nexus.api.service.lookup.LookupService.Found;
+import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.transport.http.json.ApiV1Json;
@@ -61,7 +61,7 @@ public final class LookupShortcut extends Handler.Wrapper {
             return super.handle(request, response, callback);
         }
         long startNanos = System.nanoTime();
-        CompletableFuture<Found> lookup =
+        CompletableFuture<LookupView> lookup =
                 lookups.bySubscriber(subscriber, null, ANY_FRESHNESS, startNanos + timeout.toNanos());
         boolean isImmediate = lookup.isDone() && !lookup.isCompletedExceptionally();
         if (!isImmediate || lookup.join().allocations().isEmpty()) {
@@ -93,7 +93,7 @@ public final class LookupShortcut extends Handler.Wrapper {
         return isPlain ? path.substring(PATH_PREFIX.length()) : null;
     }
 
-    private void write(Found found, Response response, Callback callback) {
+    private void write(LookupView found, Response response, Callback callback) {
         AllocationView newest = found.allocations().get(0);
         long stalenessMillis = found.stalenessMillis();
         String position = positions.get(found.asOf());

@@ -5,7 +5,7 @@ import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.lookup.LookupService;
-import io.nexus.api.service.lookup.LookupService.Found;
+import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ConfirmRequest;
@@ -107,7 +107,7 @@ public final class ShortRoutes {
                     .exception();
         }
         String space = exchange.queryOrEmpty("space");
-        CompletableFuture<Found> result = !subscriber.isEmpty()
+        CompletableFuture<LookupView> result = !subscriber.isEmpty()
                 ? lookups.bySubscriber(
                         subscriber, exchange.query("pool_id"), exchange.freshness(), exchange.deadlineNanos())
                 : lookups.byAddress(ip, space, exchange.freshness(), exchange.deadlineNanos());
