@@ -127,7 +127,9 @@ final class BatchTransaction implements AutoCloseable {
         return count[0];
     }
 
-    /** The subscriber's allocations and rights to return in the pool, under any DUID and IAID, in order of their units. */
+    /**
+     * The subscriber's allocations and rights to return in the pool, under any DUID and IAID, in order of their units.
+     */
     List<UnitState> rowsOf(PoolState pool, String subscriber) {
         long hash = SubscriberHash.of(subscriber);
         List<UnitState> found = new ArrayList<>(changedBySubscriber.getOrDefault(hash, List.of()));
@@ -169,7 +171,9 @@ final class BatchTransaction implements AutoCloseable {
         return units;
     }
 
-    /** The pool instances in which the subscriber may have a row, stored or changed by this batch, in ascending order. */
+    /**
+     * The pool instances in which the subscriber may have a row, stored or changed by this batch, in ascending order.
+     */
     SortedSet<Integer> instancesOf(String subscriber) {
         long hash = SubscriberHash.of(subscriber);
         SortedSet<Integer> instances = new TreeSet<>();

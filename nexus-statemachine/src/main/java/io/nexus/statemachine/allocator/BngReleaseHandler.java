@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A release of all allocations is atomic, however many there are. A batch updates only a bounded number of rows, so
  * that change sets stay small and other requests do not wait long. For the remaining rows the pool stores a cutoff,
- * which marks them as ended. {@link #applyCutoff} updates any such row before a later command reads it. An instance lives
- * for one batch.
+ * which marks them as ended. {@link #applyCutoff} updates any such row before a later command reads it. An instance
+ * lives for one batch.
  */
 final class BngReleaseHandler {
     /** The most rows that a batch changes, about half a megabyte of change set. It examines at most twice as many. */

@@ -5,7 +5,9 @@ import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
 
-/** Writes changed sessions into a lease's row, and ends the lease when its last session is gone. Lives for one batch. */
+/**
+ * Writes changed sessions into a lease's row, and ends the lease when its last session is gone. Lives for one batch.
+ */
 record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator deduplicator) {
     void write(UnitState lease, LeaseUsage usage) {
         if (!usage.equals(lease.row().usage())) {

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies RADIUS logins and their rollback. Each line of a user name holds its lease under an identity of its own. The
- * proposer picks the identity from a replica that may lag, so this class checks the choice before anything changes. Lives
- * for one batch.
+ * proposer picks the identity from a replica that may lag, so this class checks the choice before anything changes.
+ * Lives for one batch.
  */
 final class LoginHandler {
     /** Every login reads all rows of its user name, so their number in one pool is limited. */
@@ -72,7 +72,7 @@ final class LoginHandler {
         if (!(outcome instanceof Accepted accepted)) {
             return outcome;
         }
-        // The answer may name a lease in another segment, or, for a replayed command, one that has ended.
+        // The outcome may name a lease in another segment, or, for a replayed command, one that has ended.
         Allocation granted = accepted.allocations().get(0);
         PoolState pool = pools.get(granted.instance());
         UnitState lease = pool == null ? null : transaction.unit(pool, granted.unit());

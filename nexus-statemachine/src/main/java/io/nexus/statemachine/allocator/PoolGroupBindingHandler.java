@@ -214,12 +214,12 @@ final class PoolGroupBindingHandler {
         if (!claim.remembers()) {
             return claim(claim);
         }
-        RecentRow.Entry stored = deduplicator.find(commandId);
+        RecentRow.Entry recorded = deduplicator.find(commandId);
         Allocation current = claim(claim) instanceof Accepted accepted
                         && !accepted.allocations().isEmpty()
                 ? accepted.allocations().get(0)
                 : null;
-        if (!(stored instanceof RecentRow.Repeated earlier)) {
+        if (!(recorded instanceof RecentRow.Repeated earlier)) {
             if (current != null) {
                 deduplicator.remember(new RecentRow.Repeated(commandId, current.commandId()));
             }

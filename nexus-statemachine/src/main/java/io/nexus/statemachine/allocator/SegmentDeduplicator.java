@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies {@link Once} and {@link Retry} in a segment. Lives for one batch.
  *
- * <p>Outcomes go into the RECENT rows as receipts. Two frequent commands cost less: an allocation already carries the id
- * of the command that made it, and a renewal stores only which allocation it extended.
+ * <p>Outcomes go into the RECENT rows as receipts. Two frequent commands cost less: an allocation already carries the
+ * id of the command that made it, and a renewal stores only which allocation it extended.
  */
 final class SegmentDeduplicator {
     private final Map<Integer, PoolState> pools;
@@ -122,7 +122,10 @@ final class SegmentDeduplicator {
         return command instanceof KeepSeat keep ? keep.owner() : null;
     }
 
-    /** Answers the allocation as it is now. {@link KeepSeat} completes an allocate, which gets its address even if that has ended. */
+    /**
+     * Returns the allocation as it is now. {@link KeepSeat} completes an allocate, which gets its address even if that
+     * has ended.
+     */
     private Outcome replayRenewal(RecentRow.Repeated renewal, Identity holder, boolean isKeep) {
         Allocation allocation = createdBy(renewal.firstCommandId(), holder);
         if (allocation == null && isKeep) {
@@ -164,7 +167,7 @@ final class SegmentDeduplicator {
         return outcome;
     }
 
-    /** The allocation that the command was answered with, whether or not it has ended; null if none is known. */
+    /** The allocation that the command first returned, whether or not it has ended; null if none is known. */
     private @Nullable Allocation firstAllocation(long commandId, RecentRow.@Nullable Entry recorded, Identity holder) {
         long creatorId = recorded instanceof RecentRow.Repeated repeated ? repeated.firstCommandId() : commandId;
         Allocation live = createdBy(creatorId, holder);

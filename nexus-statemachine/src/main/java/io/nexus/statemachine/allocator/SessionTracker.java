@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies one accounting report to the sessions of one lease that it matches.
  *
- * <p>A login keeps the lease until a session claims it. A claim that should have been made costs an address until the login
- * lapses; a wrong claim lets a Stop free an address in use. So every rule for a claim errs towards not making it.
+ * <p>A login keeps the lease until a session claims it. A claim that should have been made costs an address until the
+ * login lapses; a wrong claim lets a Stop free an address in use. So every rule for a claim errs towards not making it.
  */
 final class SessionTracker {
     /** Covers whole-second session times and the clock difference between the RADIUS server and the Raft leader. */
@@ -150,8 +150,8 @@ final class SessionTracker {
     }
 
     /**
-     * RFC 2866, section 5.11: sessions that share an id which is no session's are the links of a bundle. A bundle ends with
-     * its last link, so sessions that follow each other are services of a parent that has not reported.
+     * RFC 2866, section 5.11: sessions that share an id which is no session's are the links of a bundle. A bundle ends
+     * with its last link, so sessions that follow each other are services of a parent that has not reported.
      */
     private boolean isSecondOfBundle() {
         List<AccountingSession> siblings = sessions.matching(matcher::isSibling);

@@ -58,8 +58,8 @@ public sealed interface CatalogueCommand extends Command.Further {
     }
 
     /**
-     * Writes an ISP configuration as {@link PutIsp} does, but keeps the stored value of each login policy that the request
-     * omitted. A client that does not know the policies therefore cannot reset them.
+     * Writes an ISP configuration as {@link PutIsp} does, but keeps the stored value of each login policy that the
+     * request omitted. A client that does not know the policies therefore cannot reset them.
      */
     record MergeIsp(PutIsp put, boolean keepSecondLine, boolean keepPartialLogin) implements CatalogueCommand {
         @Override

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Command {
     /**
      * The lowest {@link FeatureLevel} at which a node may propose this command. A released command keeps its encoding
-     * and its effect for good: new behaviour needs a new command type, or a new field, for which this method returns more.
+     * and its effect for good: new behaviour needs a new command type, or a new field, for which this method returns
+     * more.
      */
     default int requiredFeatureLevel() {
         return FeatureLevel.BASE;

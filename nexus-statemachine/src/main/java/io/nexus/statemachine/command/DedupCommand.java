@@ -3,7 +3,9 @@ package io.nexus.statemachine.command;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 
-/** Commands that make a retry safe. Both engines apply them; {@code docs/reference/retries.md} states the guarantees. */
+/**
+ * Commands that make a retry safe. Both engines apply them; {@code docs/reference/retries.md} states the guarantees.
+ */
 public sealed interface DedupCommand extends Command.Further {
     /** An engine remembers a command id for at most this long, by the state's clock. */
     long WINDOW_MILLIS_MAX = 600_000;
@@ -25,7 +27,8 @@ public sealed interface DedupCommand extends Command.Further {
      *
      * <p>A wrapped {@link Command.Tick} only looks the id up and is never remembered.
      *
-     * @param fingerprint of the caller's request; the same id with another fingerprint is rejected with REQUEST_ID_REUSED
+     * @param fingerprint of the caller's request; the same id with another fingerprint is rejected with
+     *     REQUEST_ID_REUSED
      */
     record Once(Command command, int fingerprint) implements DedupCommand {
         public Once {
@@ -41,8 +44,8 @@ public sealed interface DedupCommand extends Command.Further {
     }
 
     /**
-     * Marks a command as a retry. The engine rejects it with RETRY_EXPIRED if the id is unknown and the first attempt is
-     * older than the deduplication window, because it may have forgotten that attempt.
+     * Marks a command as a retry. The engine rejects it with RETRY_EXPIRED if the id is unknown and the first attempt
+     * is older than the deduplication window, because it may have forgotten that attempt.
      *
      * @param ageMillis upper bound of the time since the first attempt was sent
      */
@@ -81,7 +84,7 @@ public sealed interface DedupCommand extends Command.Further {
     }
 
     /**
-     * Answers its targets as {@link Outcome.Pinned} and changes nothing. Inside {@link Once}, it gives every retry of a
+     * Returns its targets as {@link Outcome.Pinned} and changes nothing. Inside {@link Once}, it gives every retry of a
      * bulk call the targets of the first attempt.
      *
      * @param targets opaque to the engine

@@ -75,7 +75,7 @@ public sealed interface Outcome {
     record ReleasedPart(long count, long nextUnit) implements Outcome {}
 
     /**
-     * The answer to {@link SessionCommand.Report}.
+     * The result of {@link SessionCommand.Report}.
      *
      * @param isLate the session had stopped before this report
      * @param refusal why an address in the report is not the session's; the rest of the report was applied all the same
@@ -91,14 +91,14 @@ public sealed interface Outcome {
         }
     }
 
-    /** The answer to {@link SessionCommand.FindBngs}. */
+    /** The result of {@link SessionCommand.FindBngs}. */
     record BngsFound(List<Bng> bngs) implements Outcome {
         public BngsFound {
             bngs = List.copyOf(bngs);
         }
     }
 
-    /** The answer to {@link DedupCommand.Pin}. */
+    /** The result of {@link DedupCommand.Pin}. */
     record Pinned(List<Long> targets) implements Outcome {
         public Pinned {
             targets = List.copyOf(targets);
@@ -106,7 +106,7 @@ public sealed interface Outcome {
     }
 
     /**
-     * The answer to a {@link DedupCommand.Once} that was applied before. Nothing was changed now.
+     * The result of a {@link DedupCommand.Once} that was applied before. Nothing was changed now.
      *
      * @param first the remembered outcome; the state may have changed since
      */

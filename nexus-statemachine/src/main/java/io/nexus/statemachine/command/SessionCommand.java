@@ -8,7 +8,9 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.SessionReport;
 import java.util.List;
 
-/** Commands that tie leases to access lines and RADIUS sessions. {@code nexus-statemachine/DESIGN.md} gives the rules. */
+/**
+ * Commands that tie leases to access lines and RADIUS sessions. {@code nexus-statemachine/DESIGN.md} gives the rules.
+ */
 public sealed interface SessionCommand extends Command.Further {
     @Override
     default int requiredFeatureLevel() {
@@ -17,7 +19,8 @@ public sealed interface SessionCommand extends Command.Further {
 
     /**
      * Applies an allocation step for a login, and records the login in the lease. The engine rejects the command with
-     * VERSION_MISMATCH, and changes nothing, if the step's identity does not fit the line: the proposer then tries another.
+     * VERSION_MISMATCH, and changes nothing, if the step's identity does not fit the line: the proposer then tries
+     * another.
      *
      * @param step an Allocate, Offer, TakeSeat or KeepSeat
      */
@@ -42,7 +45,7 @@ public sealed interface SessionCommand extends Command.Further {
     record RollBackLogin(int instance, String subscriber, long attempt) implements SessionCommand {}
 
     /**
-     * Applies an accounting report to every lease of the pool that its session uses. Answers {@link Outcome.Reported}.
+     * Applies an accounting report to every lease of the pool that its session uses. Returns {@link Outcome.Reported}.
      *
      * @param named the packet's addresses that lie in the pool
      * @param taggedUnit the unit that the Class attribute names; {@link #NO_UNIT} if none
@@ -68,14 +71,15 @@ public sealed interface SessionCommand extends Command.Further {
         }
     }
 
-    /** Answers {@link Outcome.BngsFound}: the BNGs with sessions in the pool that share an attribute with this one. */
+    /** Returns {@link Outcome.BngsFound}: the BNGs with sessions in the pool that share an attribute with this one. */
     record FindBngs(int instance, Bng like) implements SessionCommand {}
 
     /**
-     * Ends the sessions that a BNG had before it restarted, and the leases that nothing else uses. One command looks at a
-     * bounded number of units and answers {@link Outcome.ReleasedPart}. A repetition ends nothing that was used since.
+     * Ends the sessions that a BNG had before it restarted, and the leases that nothing else uses. One command looks at
+     * a bounded number of units and returns {@link Outcome.ReleasedPart}. A repetition ends nothing that was used
+     * since.
      *
-     * @param bng exactly as {@link FindBngs} answered it
+     * @param bng exactly as {@link FindBngs} returned it
      * @param isUnbound instead, ends the leases without a line whose gateway id is the name of {@code bng}
      */
     record EndBngSessions(int instance, Bng bng, boolean isUnbound, long restartedAtMillis, long fromUnit)
