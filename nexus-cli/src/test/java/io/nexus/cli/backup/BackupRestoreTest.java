@@ -112,8 +112,8 @@ class BackupRestoreTest {
             assertThat(conflicts)
                     .extracting(RestoreConflict::getWhat, RestoreConflict::getSubscriberId, RestoreConflict::getWhy)
                     .containsExactlyInAnyOrder(
-                            tuple(first + "/32", "first", "thief has it now"),
-                            tuple(left + "/32", "left", "it has ended since"));
+                            tuple(first + "/32", "first", "the address is now held by thief"),
+                            tuple(left + "/32", "left", "the allocation has ended since the backup"));
             assertThatThrownBy(() -> restore(node, chain, new RestoreRun.Options("nowhere", true)))
                     .hasMessageContaining("no pool nowhere");
         }
@@ -225,7 +225,7 @@ class BackupRestoreTest {
                     .extracting(RestoreConflict::getSubscriberId, RestoreConflict::getWhy)
                     .containsExactly(
                             tuple("", "the pool exists with different settings, which are kept"),
-                            tuple("walter", "the pool has no such address now"));
+                            tuple("walter", "the pool no longer contains this address"));
             String ip = target.allocate("homes", "anna", 0);
             assertThat(target.whoHad(ip).getKnownFromMs()).isEqualTo(knownFrom);
         }
@@ -268,7 +268,7 @@ class BackupRestoreTest {
         }
         try (OneNodeCluster node = new OneNodeCluster(data)) {
             assertThatThrownBy(() -> backup(node, dir.resolve("after"), null))
-                    .hasMessageContaining("not what was written: back up another node");
+                    .hasMessageContaining("are corrupt. Back up another node");
             assertThat(dir.resolve("after")).doesNotExist();
         }
     }

@@ -54,7 +54,8 @@ class RestoreCommandTest {
                         .readTree(run(ExitCode.REFUSED, "restore", backup.toString(), "--again -o json"));
                 assertThat(told.path("conflicts").asInt()).isEqualTo(1 - before);
                 assertThat(told.path("conflicts_before").asInt()).isEqualTo(before);
-                assertThat(conflicts).hasContent("what,subscriber_id,why\n10.0.0.5/32,anna,thief has it now\n");
+                assertThat(conflicts)
+                        .hasContent("what,subscriber_id,why\n10.0.0.5/32,anna,the address is now held by thief\n");
             }
             JsonNode whole =
                     new ObjectMapper().readTree(run(ExitCode.OK, "restore", backup.toString(), "--check -o json"));

@@ -126,8 +126,8 @@ class LogTailRecoverySystemTest {
         killAll();
 
         startSurvivorAndPreview();
-        executeAndCrashAt("meta group: waiting for the new group");
-        executeAndCrashAt("segment 1: waiting for the new group");
+        executeAndCrashAt("meta group: waiting for the new Raft group");
+        executeAndCrashAt("segment 1: waiting for the new Raft group");
         execute();
         assertAllKeptAndNotReused();
 

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One audit of this node's copy of a segment, and what came of it.
+ * The result of one audit of this node's replica of a segment.
  *
- * @param result of the rows alone
- * @param allocatorUnits that were compared with the allocator's memory; 0 where none runs
- * @param counts violations by kind, of the rows and of the allocator
- * @param violations the first ones
- * @param action what was done about them; empty: nothing had to be
+ * @param result the result of checking the stored rows
+ * @param allocatorUnits the number of units compared with the allocator's in-memory state; 0 if no allocator runs here
+ * @param counts the number of violations of each kind, in the rows and in the allocator
+ * @param violations details of the first violations
+ * @param action the corrective action that was taken; empty if there was none
  */
 public record Audit(
         AuditResult result, long allocatorUnits, Map<Kind, Long> counts, List<Violation> violations, String action) {

@@ -3,14 +3,14 @@ package io.nexus.api.admin.audit;
 import io.nexus.api.error.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** Who asked for an audit. Called on the audit's threads, one at a time. */
+/** Receives the responses of an audit or a verification. The audit threads call it, never concurrently. */
 interface AuditCaller<T> {
     void answered(T answer);
 
     /**
-     * The last call.
+     * Ends the stream; no call follows.
      *
-     * @param failure null: all answers were given
+     * @param failure null if all responses were delivered
      */
     void ended(@Nullable Problem failure);
 }

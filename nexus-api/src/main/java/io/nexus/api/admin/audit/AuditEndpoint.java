@@ -29,15 +29,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code nexus.v1.AuditService}, on the public port and on the peers': answers once the node is in a cluster. One
- * verification and two audits at a time, on threads of their own.
+ * Implements {@code nexus.v1.AuditService} on the public port and the peer port, once the node has joined a cluster. It
+ * runs at most one cluster-wide verification and two local audits at a time, on its own threads.
  */
 public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase implements AutoCloseable {
     private static final int AUDITS_MAX = 2;
     private static final long CLOSE_SECONDS = 5;
 
     private final AtomicInteger threads = new AtomicInteger();
-    /** As many threads as there are audits under way here, and nodes that a verification waits for. */
+    /** Uses one thread for each running request, and one for each node that a verification is waiting for. */
     private final ExecutorService executor = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "audit-" + threads.incrementAndGet());
         thread.setDaemon(true);
@@ -48,16 +48,16 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
     private final Semaphore audits = new Semaphore(AUDITS_MAX);
     private volatile @Nullable ClusterAudit cluster;
 
-    /** The node is in a cluster. */
+    /** Starts accepting requests. Called when the node has joined a cluster. */
     public void open(ClusterAudit running) {
         cluster = running;
     }
 
     /**
-     * Verifies in the background, for whoever is no gRPC caller.
+     * Starts a verification in the background.
      *
-     * @param segments none: all
-     * @throws ProblemException if it cannot begin; the caller hears nothing then
+     * @param segments the segments to verify; empty for all
+     * @throws ProblemException if the verification cannot start, in which case the observer is not called
      */
     void verify(List<Integer> segments, AuditCaller<VerifyResponse> caller) {
         begin(segments, verifications, caller, (running, wanted) -> running.verify(wanted, executor, caller::answered));
@@ -119,7 +119,7 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
             throw Problem.retry(
                             Reason.OVERLOADED,
                             Duration.ofSeconds(5),
-                            "this node audits already: come back when it is done, or ask another node")
+                            "This node is already running an audit. Retry when it has finished, or use another node.")
                     .exception();
         }
         executor.execute(Context.current().wrap(() -> {
@@ -139,7 +139,8 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return cause instanceof ReadRateLimiter.ScanInterruptedException || cause instanceof CancellationException
-                ? Problem.of(Reason.NODE_STOPPING, "the audit was broken off: this node is stopping")
+                ? Problem.of(
+                        Reason.NODE_STOPPING, "The audit was aborted because this node is stopping. Use another node.")
                 : Problems.of(cause);
     }
 
@@ -156,11 +157,12 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
         return Problem.retry(
                         Reason.NODE_STARTING,
                         Duration.ofSeconds(1),
-                        "this node is not in a cluster yet, nothing to audit")
+                        "This node has not joined a cluster yet, so it has nothing to audit. Run `nexus status` for"
+                                + " details.")
                 .exception();
     }
 
-    /** Ends what is under way; nothing is read after it returned, or after five seconds. */
+    /** Interrupts the running audits and waits up to five seconds for them to stop reading the store. */
     @Override
     public void close() {
         executor.shutdownNow();
@@ -171,14 +173,15 @@ public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase i
         }
     }
 
-    /** A stream of answers whose reader may be gone. */
+    /** Forwards responses to a gRPC stream that the client may cancel. */
     private static final class Outlet<T> implements AuditCaller<T> {
         private final StreamObserver<T> responses;
 
         Outlet(StreamObserver<T> responses) {
             this.responses = responses;
             if (responses instanceof ServerCallStreamObserver<T> server) {
-                // An answer for a caller who hung up is dropped, not thrown; the context tells the audit.
+                // With a cancel handler, gRPC drops late responses instead of throwing. The audit sees the cancellation
+                // in its Context.
                 server.setOnCancelHandler(() -> {});
             }
         }

@@ -5,7 +5,7 @@ import io.nexus.api.v1.Violation;
 import io.nexus.statemachine.audit.AuditResult;
 import io.nexus.statemachine.storage.Recount;
 
-/** An audit as the others are told of it. */
+/** Converts an {@link Audit} to its protobuf message. */
 final class AuditMapper {
     private AuditMapper() {}
 

@@ -9,14 +9,14 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** What audits count. Thread-safe. */
+/** The counters for audits and the violations that they find. Thread-safe. */
 public final class AuditMetrics {
     private static final String VIOLATIONS = "nexus_invariant_violations_total";
     private static final String AUDITS = "nexus_audits_total";
     private static final String ROWS = "nexus_audited_rows_total";
     private static final String MENDED = "nexus_index_entries_mended_total";
 
-    /** Metric name to help text. */
+    /** The help text of each metric, by name. */
     public static final Map<String, String> HELP = Map.ofEntries(
             entry(VIOLATIONS, "Invariant violations found by audits, by kind; alert if above 0"),
             entry(AUDITS, "Completed replica audits"),
@@ -28,7 +28,7 @@ public final class AuditMetrics {
     private final Counter rows;
     private final Counter mended;
 
-    /** All kinds are there from the start, at 0: nobody has to know them to watch them. */
+    /** Registers a counter for every kind of violation, so that alerts can see it before the first violation occurs. */
     public AuditMetrics(Meters meters) {
         for (Kind kind : Kind.values()) {
             violations.put(kind, meters.counter(VIOLATIONS, "kind", name(kind)));

@@ -25,9 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Audits this node's copies, hosted and followed alike, and acts on what it finds: rows that changed on disk are
- * repaired from another node, an index that lost its rows is mended from them, and where rows that the log made
- * contradict each other the segment's group stops on this node. Thread-safe; an audit blocks its caller.
+ * Audits this node's voting replicas and read replicas, and responds to the violations that it finds.
+ *
+ * <ul>
+ *   <li>Rows that were corrupted on disk are repaired from another node.
+ *   <li>Damaged index entries are rebuilt from the rows.
+ *   <li>If intact rows violate an invariant, the log itself produced them, so this node stops the segment's Raft group.
+ * </ul>
+ *
+ * <p>Thread-safe. An audit blocks its caller.
  */
 public final class Auditor implements Scrubber.SegmentVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
@@ -36,24 +42,27 @@ public final class Auditor implements Scrubber.SegmentVerifier {
     private final Ports ports;
     private final Map<Integer, Audit> unclean = new ConcurrentSkipListMap<>();
 
-    /** What the allocator of a group on this node holds in memory, see {@code Consensus.inspect}. */
+    /**
+     * Copies a range of the in-memory allocator state of a Raft group on this node. Returns null if nothing is left to
+     * copy.
+     */
     @FunctionalInterface
     public interface Allocators {
         @Nullable
         Inspection inspect(int segment, int instance, long unit);
     }
 
-    /** Stops a group on this node, see {@code Consensus.condemn}. */
+    /** Stops a Raft group on this node. Returns false if this node does not host the group. */
     @FunctionalInterface
     public interface Stop {
         boolean condemn(int segment, String because);
     }
 
     /**
-     * What an auditor works with.
+     * The collaborators of an auditor.
      *
-     * @param rule by which the store's index is written
-     * @param wrong hears of rows that are not what their position says, and has them repaired
+     * @param rule the rule that derives the store's index from its rows
+     * @param wrong starts the repair of rows that do not match the digest of their position
      */
     public record Ports(
             NodeStore store,
@@ -74,10 +83,10 @@ public final class Auditor implements Scrubber.SegmentVerifier {
     }
 
     /**
-     * Audits a segment and acts on what is wrong.
+     * Audits a segment and responds to any violations.
      *
-     * @param pace hears the bytes of all that is read; it may block, or throw to end the audit
-     * @return null if there are no rows of it yet
+     * @param pace receives the size in bytes of everything that is read; it may block, or throw to abort the audit
+     * @return null if this node has no rows of the segment yet
      */
     public @Nullable Audit audit(int segment, IntConsumer pace) {
         AuditResult rows;
@@ -100,7 +109,9 @@ public final class Auditor implements Scrubber.SegmentVerifier {
         return audit;
     }
 
-    /** Looks at the allocator some units at a time; what was copied together is compared with the rows of that moment. */
+    /**
+     * Compares the allocator with the rows in ranges of units. Each range comes with a row snapshot of the same moment.
+     */
     private AllocatorAudit compareAllocator(int segment, IntConsumer pace) {
         AllocatorAudit audit = new AllocatorAudit();
         int instance = 0;
@@ -121,22 +132,22 @@ public final class Auditor implements Scrubber.SegmentVerifier {
 
     private String act(int segment, AuditResult rows, Map<Kind, Long> counts, List<Violation> violations) {
         if (!rows.recount().intact()) {
-            // Whatever else is wrong may follow from it.
+            // Corrupt rows may have caused all other violations, so only the repair is started.
             ports.wrong.accept(rows.recount());
-            return "the rows are compared with another node's and repaired";
+            return "the rows are being compared with another node's and repaired";
         }
         List<String> actions = new ArrayList<>();
         if (!rows.damagedIndex().isEmpty()) {
             ports.store.segment(segment).mendIndex(rows.damagedIndex());
             ports.metrics.mended(rows.damagedIndex().size());
-            actions.add(rows.damagedIndex().size() + " entries of the index were mended from the rows");
+            actions.add(rows.damagedIndex().size() + " index entries were rebuilt from the rows");
         }
         if (counts.keySet().stream().anyMatch(kind -> kind.remedy() == Remedy.STOP)) {
             boolean hosted = ports.stop.condemn(segment, text(segment, counts) + " " + first(violations));
             actions.add(
                     hosted
-                            ? "the segment's group stops on this node"
-                            : "this node only follows the segment: its members have to look at it");
+                            ? "the segment's Raft group is stopping on this node"
+                            : "this node has only a read replica, so check the segment's voting replicas");
         }
         return String.join("; ", actions);
     }
@@ -169,7 +180,7 @@ public final class Auditor implements Scrubber.SegmentVerifier {
     }
 
     private static String text(int segment, Map<Kind, Long> counts) {
-        return "the audit of segment " + segment + " found violations: "
+        return "The audit of segment " + segment + " found violations: "
                 + counts.entrySet().stream()
                         .map(found -> AuditMetrics.name(found.getKey()) + " " + found.getValue())
                         .sorted()
@@ -177,13 +188,13 @@ public final class Auditor implements Scrubber.SegmentVerifier {
                 + ".";
     }
 
-    /** What the operator should know: segments whose last audit found something. */
+    /** Returns an operator warning for each segment whose last audit found violations. */
     public List<String> warnings() {
         return unclean.entrySet().stream()
                 .map(found -> text(found.getKey(), found.getValue().counts())
                         + (found.getValue().action().isEmpty()
                                 ? ""
-                                : " " + found.getValue().action() + "."))
+                                : " Action: " + found.getValue().action() + "."))
                 .toList();
     }
 }

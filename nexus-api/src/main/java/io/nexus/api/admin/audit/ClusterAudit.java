@@ -33,11 +33,11 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Audits on demand: this node's copies, or those of all nodes at once. Blocks its callers; whoever hangs up ends what he
- * asked for, because it runs in the context of his call.
+ * Runs audits on request, on this node or on all nodes in parallel. The methods block. They run in the gRPC context of
+ * the request, so a client that cancels its call also cancels the audit.
  */
 public final class ClusterAudit {
-    /** Faster than the scrub, since somebody waits; slow enough for those who are served meanwhile. */
+    /** Faster than the background scrub because a client is waiting, but slow enough to protect other requests. */
     private static final long BYTES_PER_SECOND = 64L << 20;
 
     private static final long DIGESTS_SECONDS = 5;
@@ -46,7 +46,7 @@ public final class ClusterAudit {
     private final Ports ports;
     private final LocalDigests digests;
 
-    /** What audits work with. */
+    /** The collaborators of a cluster audit. */
     public record Ports(Auditor auditor, NodeStore store, FeedHub hub, ClusterView cluster, Peers peers) {}
 
     public ClusterAudit(Ports ports) {
@@ -66,12 +66,16 @@ public final class ClusterAudit {
         return digests.answer(request);
     }
 
-    /** The segments that were asked for, or all; throws IllegalArgumentException for one that there is not. */
+    /**
+     * Returns the requested segments in order, or all segments if none is requested.
+     *
+     * @throws IllegalArgumentException if a requested segment does not exist
+     */
     List<Integer> segments(Collection<Integer> wanted) {
         for (int segment : wanted) {
             if (segment < 0 || segment >= streams()) {
-                throw new IllegalArgumentException(
-                        "there is no segment " + Integer.toUnsignedString(segment) + ": 0 to " + (streams() - 1));
+                throw new IllegalArgumentException("Segment " + Integer.toUnsignedString(segment)
+                        + " does not exist. Use a number from 0 to " + (streams() - 1) + ".");
             }
         }
         return wanted.isEmpty()
@@ -79,14 +83,14 @@ public final class ClusterAudit {
                 : wanted.stream().distinct().sorted().toList();
     }
 
-    /** Audits this node's copies one after the other. */
+    /** Audits this node's replicas one after another. */
     void auditHere(Collection<Integer> segments, Consumer<SegmentAudit> each) {
         Context caller = Context.current();
         ReadRateLimiter reading = new ReadRateLimiter(BYTES_PER_SECOND);
         IntConsumer pace = bytes -> {
             reading.accept(bytes);
             if (caller.isCancelled()) {
-                throw new CancellationException("nobody waits for it any more");
+                throw new CancellationException("The client cancelled the audit");
             }
         };
         for (int segment : segments) {
@@ -98,10 +102,10 @@ public final class ClusterAudit {
     }
 
     /**
-     * Audits all nodes and compares their copies.
+     * Audits all nodes, then compares their replicas.
      *
-     * @param executor runs the audits of the nodes side by side
-     * @param out hears of each step, on several threads, one at a time
+     * @param executor runs the audits of the nodes in parallel
+     * @param out receives progress and the final report, on several threads but never concurrently
      */
     void verify(Collection<Integer> segments, Executor executor, Consumer<VerifyResponse> out) {
         long since = System.nanoTime();
@@ -127,7 +131,7 @@ public final class ClusterAudit {
         }
         Channel channel = ports.peers.bulk(node.nodeId());
         if (channel == null) {
-            run.notReached(node, "it is not in the roster any more");
+            run.notReached(node, "it is no longer a member of the cluster");
             return;
         }
         AuditRequest request =
@@ -176,6 +180,6 @@ public final class ClusterAudit {
         Status status = failure.getStatus();
         String said = status.getDescription();
         String what = said == null ? status.getCode().name() : said;
-        return status.getCode() == Status.Code.UNAVAILABLE ? "it does not answer: " + what : what;
+        return status.getCode() == Status.Code.UNAVAILABLE ? "it is unreachable: " + what : what;
     }
 }

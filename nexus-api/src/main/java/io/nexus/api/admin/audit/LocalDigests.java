@@ -13,16 +13,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node can say of the digests of its copies. Thread-safe, does not block.
+ * Reports the digests of this node's replicas, at their current position or a recent one. Thread-safe and non-blocking.
  *
- * @param streams number of streams: the segments and the meta group
- * @param positions of the copies now; null while there is none
- * @param past digests of the recent past
+ * @param streams the number of segments, including the meta group
+ * @param positions the current position of each replica; null if this node has no rows of the segment
+ * @param past the digests at recent positions
  */
 record LocalDigests(String selfId, IntSupplier streams, IntFunction<@Nullable Position> positions, Past past) {
     @FunctionalInterface
     interface Past {
-        /** Null if it is not known any more, or not yet. */
+        /** Returns null if the replica has not reached the position, or no longer remembers its digest. */
         @Nullable
         Digest at(int segment, int incarnation, long seq);
     }

@@ -17,8 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * Compares the nodes' copies of each segment at one position, while writes go on: the furthest position that all of them
- * have is in the recent past of each. For one thread, which blocks while it asks.
+ * Compares the replicas of each segment while writes continue. It picks the highest position that all replicas have
+ * reached, and asks each node for the digest that it had there. Single-threaded; blocks on the requests.
  */
 final class ReplicaComparisons {
     private static final int ATTEMPTS = 5;
@@ -29,20 +29,24 @@ final class ReplicaComparisons {
     private final List<CopyComparison> compared = new ArrayList<>();
     private final Map<Integer, CopyComparison> open = new TreeMap<>();
 
-    /** @param nodes how each node is asked, by its id; a failure is passed on */
+    /**
+     * Prepares the comparison.
+     *
+     * @param nodes for each node id, a function that requests digests; its exceptions propagate
+     */
     ReplicaComparisons(Map<String, Function<DigestsRequest, DigestsResponse>> nodes, Collection<Integer> segments) {
         this.nodes = nodes;
         this.segments = segments;
         segments.forEach(segment -> open.put(segment, CopyComparison.getDefaultInstance()));
     }
 
-    /** In order of the segments. */
+    /** Returns the completed comparisons, ordered by segment. */
     List<CopyComparison> compared() {
         compared.sort((a, b) -> Integer.compare(a.getSegment(), b.getSegment()));
         return compared;
     }
 
-    /** Segments of which no common position was found, with what was heard last. */
+    /** Returns the segments for which no common position was found, each with the last responses. */
     Map<Integer, CopyComparison> open() {
         return open;
     }
@@ -104,7 +108,10 @@ final class ReplicaComparisons {
                 .build();
     }
 
-    /** Of two incarnations the later one: a copy of the one before will follow. */
+    /**
+     * Returns the lower position of one incarnation. Of two incarnations it returns the newer, which all replicas will
+     * reach.
+     */
     private static CopyPosition earlier(CopyPosition a, CopyPosition b) {
         if (a.getIncarnation() != b.getIncarnation()) {
             return a.getIncarnation() > b.getIncarnation() ? a : b;

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifications for callers who do not wait: one is begun, and asked after later. The last one is remembered until the
- * node ends. Thread-safe, never blocks.
+ * Runs verifications for clients that start one and poll for the result. It keeps the latest one in memory only.
+ * Thread-safe and non-blocking.
  */
 public final class Verifications {
     private final AuditEndpoint audits;
@@ -20,10 +20,10 @@ public final class Verifications {
     }
 
     /**
-     * How far a verification is.
+     * The state of a verification.
      *
-     * @param report null: it is under way, or failed
-     * @param failure null: it is under way, or done
+     * @param report null unless the verification has completed
+     * @param failure null unless the verification has failed
      */
     public record Progress(
             VerifyProgress progress,
@@ -31,10 +31,11 @@ public final class Verifications {
             @Nullable Problem failure) {}
 
     /**
-     * Begins one.
+     * Starts a verification.
      *
-     * @param segments none: all; 0 is the meta group
-     * @throws io.nexus.api.error.ProblemException if another one is under way on this node, or a segment does not exist
+     * @param segments the segments to verify, where 0 is the meta group; empty for all
+     * @throws io.nexus.api.error.ProblemException if another verification is running on this node, or a segment does
+     *     not exist
      */
     public void start(List<Integer> segments) {
         Run run = new Run();
@@ -42,7 +43,7 @@ public final class Verifications {
         last = run;
     }
 
-    /** Of the one that was begun last; null: there was none since the node started. */
+    /** Returns the state of the latest verification, or null if there has been none since the node started. */
     public @Nullable Progress last() {
         Run run = last;
         return run == null ? null : run.now;

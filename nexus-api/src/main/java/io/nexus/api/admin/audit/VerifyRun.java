@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What a verification has heard so far, and the report that it becomes. Thread-safe. */
+/** Collects the audits and replica comparisons of one verification, and builds its report. Thread-safe. */
 final class VerifyRun {
     private static final int ALL = -1;
 
@@ -60,7 +60,7 @@ final class VerifyRun {
                 .collect(Collectors.toSet());
         segments.stream()
                 .filter(segment -> !read.contains(segment))
-                .forEach(segment -> missing(node, segment, "it has no copy of the segment"));
+                .forEach(segment -> missing(node, segment, "it has no replica of the segment"));
     }
 
     synchronized void notReached(NodeEntry node, String reason) {
@@ -79,7 +79,7 @@ final class VerifyRun {
                 .build());
     }
 
-    /** The nodes whose copies were read. */
+    /** Returns the nodes that completed their audits. */
     synchronized List<NodeEntry> reached() {
         return nodes.stream().filter(node -> finished.contains(node.nodeId())).toList();
     }
@@ -97,8 +97,8 @@ final class VerifyRun {
                     .forEach(node -> missing(
                             node,
                             segment,
-                            "it does not know the digest at " + last.getIncarnation() + "." + last.getSeq()
-                                    + ", where the copies could have been compared"));
+                            "it has no digest for position " + last.getIncarnation() + "." + last.getSeq()
+                                    + ", at which the replicas were to be compared"));
         });
     }
 

@@ -41,8 +41,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
- * {@code nexus.v1.BackupService}. At most {@value #READERS} segments are read at one time, each from a snapshot that is
- * held for {@value BackupStreamWriter#TIMEOUT_MINUTES} minutes at most: it keeps the store from tidying up.
+ * Implements {@code nexus.v1.BackupService}, which streams segments and records from store snapshots. At most
+ * {@value #READERS} streams run at a time. A slow client gets {@value BackupStreamWriter#TIMEOUT_MINUTES} minutes per
+ * stream, because an open snapshot keeps compaction from freeing space.
  */
 public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBase implements AutoCloseable {
     private static final int READERS = 2;
@@ -57,8 +58,11 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private final IntPredicate intact;
 
     /**
-     * @param cluster without an id while the node is in none
-     * @param intact false for a segment whose copy here is suspect or being replaced: it is not given away
+     * Creates the endpoint.
+     *
+     * @param cluster has no cluster id until the node has joined a cluster
+     * @param intact false for a segment whose local replica may be corrupt or is being replaced; such a replica is not
+     *     served
      */
     public BackupEndpoint(NodeStore store, ClusterView cluster, IntPredicate intact, Records records) {
         this.intact = intact;
@@ -67,7 +71,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
         this.records = records;
     }
 
-    /** The last one; the first one is the meta group's. */
+    /** Returns the highest segment number. Segment 0 is the meta group. */
     private int segments() {
         return cluster.plan().groupCount() - 1;
     }
@@ -83,7 +87,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                 .setFeatureLevel(cluster.plan().featureLevel())
                 .setPools(pools[0]);
         for (int segment = 0; segment <= segments(); segment++) {
-            long age = cluster.stalenessMillis(segment); // before the position: what is read is at least of then
+            long age = cluster.stalenessMillis(segment); // Read first, so that the position is at least this fresh.
             Position position = store.segment(segment).position();
             if (position != null) {
                 response.addPositions(ByteString.copyFrom(PositionCodec.encode(position)))
@@ -99,7 +103,8 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
         ServerCallStreamObserver<SegmentRows> out = (ServerCallStreamObserver<SegmentRows>) observer;
         int segment = request.getSegment();
         if (segment > segments()) {
-            out.onError(GrpcErrors.of(Problem.field("segment", "the last segment is %d", segments())));
+            out.onError(GrpcErrors.of(Problem.field(
+                    "segment", "The segment does not exist. The highest segment number is %d.", segments())));
             return;
         }
         start(out, () -> read(segment, out));
@@ -111,7 +116,11 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
         start(out, () -> read(out));
     }
 
-    /** @param read blocks until the caller has everything */
+    /**
+     * Runs a stream on a reader thread.
+     *
+     * @param read blocks until all rows are sent
+     */
     private void start(ServerCallStreamObserver<?> out, Runnable read) {
         out.setOnCancelHandler(() -> {});
         try {
@@ -120,14 +129,17 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                     read.run();
                     out.onCompleted();
                 } catch (BackupStreamWriter.CallCancelledException e) {
-                    return; // nobody listens any more
+                    return; // The call was cancelled, or the node is stopping.
                 } catch (RuntimeException e) {
                     out.onError(GrpcErrors.of(Problems.of(e)));
                 }
             });
         } catch (RejectedExecutionException e) {
-            out.onError(GrpcErrors.of(
-                    Problem.retry(Reason.OVERLOADED, RETRY_AFTER, "%d segments are being read already", READERS)));
+            out.onError(GrpcErrors.of(Problem.retry(
+                    Reason.OVERLOADED,
+                    RETRY_AFTER,
+                    "This node is already serving %d backup streams. Retry later, or use another node.",
+                    READERS)));
         }
     }
 
@@ -139,7 +151,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                 throw Problem.retry(
                                 Reason.STALE_READ,
                                 RETRY_AFTER,
-                                "this node's copy of segment %d is not complete: ask another node",
+                                "This node's replica of segment %d is incomplete or under repair. Back up another node.",
                                 segment)
                         .exception();
             }
@@ -153,7 +165,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
         }
     }
 
-    /** Without what only replicas need: tombstones, and which writes a writer had seen. */
+    /** Streams the live records. It omits tombstones and causal contexts, which only replication needs. */
     private void read(ServerCallStreamObserver<RecordRows> out) {
         records.freshness().requireComplete();
         long age = records.freshness().stalenessMillis();
@@ -192,8 +204,8 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private static ProblemException damaged() {
         return Problem.of(
                         Reason.STALE_READ,
-                        "the records on this node's disk are not what was written: back up another node, and see"
-                                + " 'Corrupt records' in docs/operations/disaster-recovery.md")
+                        "The records on this node's disk are corrupt. Back up another node, and see 'Corrupt"
+                                + " records' in docs/operations/disaster-recovery.md.")
                 .exception();
     }
 

@@ -30,22 +30,26 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings pool groups, ISP configurations and claims of seats back from a backup, once the pools are there. What is there
- * already stays, and is named if it is another. Thread-safe, never blocks.
+ * Restores pool groups, ISP configurations and pool group bindings from a backup, after the pools. An existing pool
+ * group or ISP is kept, and is reported as a conflict if it differs from the backup. Thread-safe and non-blocking.
  */
 public final class CatalogueRestorer {
 
     private final CatalogueCalls catalogue;
     private final PoolGroupAccess groups;
 
-    /** @param reader is not asked for what a claim says */
+    /**
+     * Creates the restorer.
+     *
+     * @param reader required by {@link PoolGroupAccess}; a restore does not use it to read bindings
+     */
     public CatalogueRestorer(PoolResolver poolResolver, CommandRouter router, CommandIds ids, PoolGroupReader reader) {
         this.catalogue = new CatalogueCalls(router, ids);
         this.groups =
                 new PoolGroupAccess(poolResolver, new PoolCommands(poolResolver, router, ids), router, ids, reader);
     }
 
-    /** Answers what was not entered. */
+    /** Restores the pool groups, then the ISPs, and returns those that were skipped. */
     public CompletableFuture<List<Conflict>> groupsAndIsps(
             List<GroupEntry> backedGroups, List<IspEntry> backedIsps, long deadlineNanos) {
         return groupsAndIsps(backedGroups, backedIsps, Idempotency.NONE, deadlineNanos);
@@ -83,15 +87,16 @@ public final class CatalogueRestorer {
     }
 
     /**
-     * Claims the seats that owners had in other segments than the group's home. One that is claimed otherwise stays so.
+     * Restores the bindings of subscribers whose allocation is outside the pool group's home segment. An existing
+     * binding is kept.
      *
-     * @param claims as the home had them
+     * @param claims the bound allocations, as the home segment stored them
      */
     public CompletableFuture<List<Conflict>> claims(String groupId, List<Allocation> claims, long deadlineNanos) {
         return groups.poolResolver()
                 .fetchGroup(groupId, deadlineNanos)
                 .thenCompose(group -> groups.resolve(
-                        group.orElseThrow(() -> Problem.field("claims_of", "there is no group %s", groupId)
+                        group.orElseThrow(() -> Problem.field("claims_of", "Pool group %s does not exist.", groupId)
                                 .exception()),
                         deadlineNanos))
                 .thenCompose(found -> claim(found, claims, deadlineNanos));
@@ -109,7 +114,10 @@ public final class CatalogueRestorer {
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenApply(done -> List.of());
     }
 
-    /** The claimed holding in terms of its pool as it is here; null: it needs no claim, or its pool has left the group. */
+    /**
+     * Translates a bound allocation to the restored pool's instance and unit. Returns null if the pool is in the home
+     * segment and so needs no binding, has left the pool group, or no longer contains the address.
+     */
     private static @Nullable Allocation here(ResolvedGroup group, Allocation claimed) {
         PoolEntry pool = group.pools().stream()
                 .filter(each -> each.spec().id().equals(claimed.poolId()))

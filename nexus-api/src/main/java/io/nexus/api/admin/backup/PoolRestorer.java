@@ -34,9 +34,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Brings pools back from a backup, by commands in the log. A pool becomes a new instance, so units are found again by
- * their prefixes. What is so already is not changed, and nobody loses what he has: a restore may be repeated from its
- * beginning. Thread-safe, never blocks.
+ * Restores pools and their rows from a backup through Raft commands. A restored pool gets a new instance number, so
+ * each unit is located again by its prefix. The commands are idempotent and keep newer allocations, so a restore can be
+ * repeated from the start. Thread-safe and non-blocking.
  */
 public final class PoolRestorer {
     private final PoolResolver poolResolver;
@@ -52,63 +52,72 @@ public final class PoolRestorer {
     }
 
     /**
-     * One pool of a backup.
+     * A pool as the backup describes it.
      *
-     * @param origin the cluster that the backup is of
-     * @param backup a number that no other backup has
-     * @param entry in the catalogue of the backup
-     * @param historyFromMillis what ended before may be missing there though the pool kept it; 0: nothing is
-     * @param ended it was gone when the backup was made
+     * @param origin identifies the cluster that was backed up
+     * @param backup the unique id of the backup
+     * @param entry the pool's entry in the backup's catalogue
+     * @param historyFromMillis the backup may lack history entries that ended before this time; 0 if it lacks none
+     * @param ended true if the pool had already been deleted at the time of the backup
      */
     public record Backed(
             long origin, long backup, PoolEntry entry, CountersRow counters, long historyFromMillis, boolean ended) {}
 
     /**
-     * A pool that rows can be entered into.
+     * A pool that is ready to receive rows.
      *
-     * @param entry as it is here
-     * @param differs it was there before, with other settings
+     * @param entry the pool's entry in this cluster
+     * @param differs true if the pool already existed with different settings
      */
     public record Placed(PoolEntry entry, boolean differs, Restoration restoration) {}
 
     /**
-     * What a backup has of one pool.
+     * Maps a pool of a backup to the pool that receives its rows.
      *
      * @param from the pool's entry in the backup
-     * @param here its entry as it was placed
+     * @param here the pool's entry in this cluster
      */
     public record Share(long backup, PoolEntry from, PoolEntry here) {}
 
-    /** Something of a backup that was not entered. */
+    /** An item of the backup that was skipped, and the reason. */
     public record Conflict(String what, String subscriber, String why) {}
 
-    /** @param entered rows of the pool that were gone through by now */
+    /**
+     * The result of restoring a batch of rows.
+     *
+     * @param entered the number of the pool's rows processed so far
+     */
     public record Entered(long entered, List<Conflict> conflicts) {
         public Entered {
             conflicts = List.copyOf(conflicts);
         }
     }
 
-    /** What a pool must be before it comes back. */
+    /** States whether the pool may already exist. */
     public enum Demand {
         NONE,
         NEW,
-        /** The caller asked before and was not answered: what came out of a backup may be what it made. */
+        /**
+         * Like {@code NEW}, but for a retry: a pool that came from a backup is accepted, as the first attempt may have
+         * created it.
+         */
         NEW_BUT_FOR_A_REPETITION
     }
 
-    /* --------------- the pool --------------- */
-
     /**
-     * Makes the pool, unless it exists. Nobody is given anything in it before it is known who had what.
+     * Creates the pool unless it exists, and begins its restore. A new pool allocates nothing until its allocations are
+     * restored.
      *
-     * @param demand else it fails with POOL_EXISTS
+     * @param demand the call fails with {@code POOL_EXISTS} if this is not met
      */
     public CompletableFuture<Placed> pool(Backed backed, Demand demand, long deadlineNanos) {
         return pool(backed, demand, Idempotency.NONE, deadlineNanos);
     }
 
-    /** A retry gets the instance of its first attempt, so it does not bring back a pool that was deleted since. */
+    /**
+     * Like the overload above, but a retry gets the instance of its first attempt, so it cannot recreate a pool that
+     * was deleted since.
+     */
     public CompletableFuture<Placed> pool(Backed backed, Demand demand, Idempotency idempotency, long deadlineNanos) {
         CatalogueCalls.Call call = new CatalogueCalls(router, ids)
                 .call(
@@ -142,7 +151,7 @@ public final class PoolRestorer {
                     if (there != null && !mayBeOurs) {
                         throw Problem.of(
                                         Reason.POOL_EXISTS,
-                                        "pool %s exists already: --again enters what it lacks, and leaves what is newer",
+                                        "Pool %s already exists. Add --again to restore its missing rows and keep the newer ones.",
                                         id)
                                 .exception();
                     }
@@ -175,13 +184,11 @@ public final class PoolRestorer {
         });
     }
 
-    /* --------------- its rows --------------- */
-
     /**
-     * Enters rows of the pool.
+     * Restores one batch of a pool's rows.
      *
-     * @param first how many rows of the pool come before these
-     * @param rows keys and values of ALLOCATION, RESERVATION, HISTORY and PAST_RESERVATION rows
+     * @param first the number of the pool's rows that precede this batch
+     * @param rows ALLOCATION, RESERVATION, HISTORY and PAST_RESERVATION rows
      */
     public CompletableFuture<Entered> rows(
             Share share, long first, List<RowChange> rows, Restoration.Stage then, long deadlineNanos) {
@@ -197,7 +204,7 @@ public final class PoolRestorer {
         });
     }
 
-    /** The rows of one call, in terms of the pool as it is here. */
+    /** Translates a batch of rows to the instance and units of the target pool, and collects the conflicts. */
     private static final class Draft {
         private final PoolEntry from;
         private final PoolEntry here;
@@ -214,10 +221,12 @@ public final class PoolRestorer {
         void add(RowChange row) {
             byte kind = RowKeys.kind(row.key());
             Prefix prefix = AddressPlan.prefix(from.spec(), RowKeys.unit(row.key()));
-            boolean isUnit = prefix.length() == here.spec().unitLength(); // who had a part is not given the whole
+            boolean isUnit =
+                    prefix.length() == here.spec().unitLength(); // A smaller prefix must not grow into a whole unit.
             OptionalLong unit = isUnit ? plan.unitOnceContaining(prefix) : OptionalLong.empty();
             if (unit.isEmpty()) {
-                conflicts.add(new Conflict(prefix.toString(), subscriber(row), "the pool has no such address now"));
+                conflicts.add(
+                        new Conflict(prefix.toString(), subscriber(row), "the pool no longer contains this address"));
                 return;
             }
             byte[] key = switch (kind) {
@@ -228,7 +237,10 @@ public final class PoolRestorer {
                 case RowKeys.PAST_RESERVATION ->
                     RowKeys.pastReservation(here.instance(), unit.getAsLong(), RowKeys.endedAtMillis(row.key()));
                 default ->
-                    throw Problem.field("rows", "a row of kind %d is none of a unit", kind)
+                    throw Problem.field(
+                                    "rows",
+                                    "A row of kind %d does not describe an address and cannot be restored.",
+                                    kind)
                             .exception();
             };
             translated.add(new RowChange(key, row.value()));
@@ -242,16 +254,19 @@ public final class PoolRestorer {
 
         private static String why(LeftOut left) {
             return switch (left.why()) {
-                case TAKEN -> left.by() + " has it now";
-                case HAS_OTHER -> "the subscriber has " + left.by() + " now; it rests";
-                case ENDED -> "it has ended since";
-                case RESERVED -> left.by().isEmpty() ? "it cannot be reserved now" : "it is for " + left.by() + " now";
-                case KNOWN_OTHERWISE -> "it is known otherwise who had it then, or for whom it was reserved";
-                case UNUSABLE -> "the row cannot be read";
+                case TAKEN -> "the address is now held by " + left.by();
+                case HAS_OTHER -> "the subscriber now holds " + left.by() + ", so this address is quarantined";
+                case ENDED -> "the allocation has ended since the backup";
+                case RESERVED ->
+                    left.by().isEmpty()
+                            ? "the address can no longer be reserved"
+                            : "the address is now reserved for " + left.by();
+                case KNOWN_OTHERWISE -> "the existing history shows another holder or reservation for that time";
+                case UNUSABLE -> "the row cannot be decoded";
             };
         }
 
-        /** As well as it can be read. */
+        /** Returns the subscriber of a row, or an empty string if the row cannot be decoded. */
         private static String subscriber(RowChange row) {
             byte[] value = Objects.requireNonNull(row.value());
             try {

@@ -23,9 +23,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings records back from a backup, as writes of this node under the time that they have there: what anybody wrote since
- * stays. What was deleted since comes back, unless a node still lacks the deletion: one that all have is forgotten. The
- * catalogue remembers which backups are back. Thread-safe, never blocks.
+ * Restores subscriber, session and device records from a backup. This node writes each record with its original
+ * timestamp, so any later write wins. A record that was deleted since comes back unless its tombstone still exists; a
+ * tombstone is dropped once all nodes have it. The catalogue tracks which backups have been restored. Thread-safe and
+ * non-blocking.
  */
 public final class RecordRestorer {
     private final Records records;
@@ -33,7 +34,11 @@ public final class RecordRestorer {
     private final CommandIds ids;
     private final Executor readers;
 
-    /** @param readers may block on disk */
+    /**
+     * Creates the restorer.
+     *
+     * @param readers runs the reads that may block on disk
+     */
     public RecordRestorer(Records records, CommandRouter router, CommandIds ids, Executor readers) {
         this.records = records;
         this.router = router;
@@ -42,10 +47,10 @@ public final class RecordRestorer {
     }
 
     /**
-     * What became of some records.
+     * The result of restoring a batch of records.
      *
-     * @param known all of the backup were restored before: nothing was done
-     * @param count are as in the backup now
+     * @param known true if the backup's records had been restored before, so nothing was written
+     * @param count the number of records that now match the backup
      */
     public record Restored(boolean known, int count, List<Conflict> conflicts) {
         public Restored {
@@ -54,11 +59,11 @@ public final class RecordRestorer {
     }
 
     /**
-     * Writes some of them.
+     * Restores one batch of records.
      *
-     * @param revisions of records that exist
-     * @param complete there are no more of this backup
-     * @param again also if all of the backup were restored before: this node, or all, may have lost them since
+     * @param revisions revisions of live records
+     * @param complete true for the last batch of the backup
+     * @param again true to write even if the backup was restored before, because nodes may have lost the records since
      */
     public CompletableFuture<Restored> restore(
             long backup, List<Revision> revisions, boolean complete, boolean again, long deadlineNanos) {
@@ -75,7 +80,10 @@ public final class RecordRestorer {
         });
     }
 
-    /** True if they were not all restored before. */
+    /**
+     * Registers the restore in the catalogue. The result is false if the backup's records were completely restored
+     * before.
+     */
     private CompletableFuture<Boolean> note(long backup, boolean complete, long deadlineNanos) {
         return router.submit(META_SEGMENT, ids.next(), new NoteRecords(backup, complete), deadlineNanos)
                 .thenApply(decided -> {
@@ -86,7 +94,7 @@ public final class RecordRestorer {
                 });
     }
 
-    /** One for each revision: null where it is so now. */
+    /** Starts the writes. Returns one future per revision, which yields null if the record now matches the backup. */
     private List<CompletableFuture<@Nullable Conflict>> start(List<Revision> revisions) {
         List<CompletableFuture<@Nullable Conflict>> writes = new ArrayList<>();
         for (Revision backed : revisions) {
@@ -109,7 +117,9 @@ public final class RecordRestorer {
                         throw problem.exception();
                     }
                     return new Conflict(
-                            view.kind().displayName() + " " + view.id(), "", "it was changed or deleted since");
+                            view.kind().displayName() + " " + view.id(),
+                            "",
+                            "the record was changed or deleted after the backup");
                 });
     }
 

@@ -36,7 +36,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code nexus.v1.RestoreService}. Never blocks; a call lasts {@value #SECONDS_MAX} seconds at most. */
+/**
+ * Implements {@code nexus.v1.RestoreService}: decodes each request and passes it to a restorer. It never blocks, and
+ * each call times out after {@value #SECONDS_MAX} seconds.
+ */
 public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImplBase {
     private static final int ROWS_MAX = 500;
     private static final int SECONDS_MAX = 20;
@@ -78,7 +81,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
 
     private static long historyFrom(long millis) {
         if (millis < 0) {
-            throw Problem.field("history_from_ms", "must not be negative: %d", millis)
+            throw Problem.field("history_from_ms", "The value must not be negative, but is %d.", millis)
                     .exception();
         }
         return millis;
@@ -121,7 +124,8 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
 
     private static Restoration.Stage stage(RestoreStage stage) {
         if (stage == RestoreStage.UNRECOGNIZED) {
-            throw Problem.field("then", "is no stage of a restore").exception();
+            throw Problem.field("then", "The value is not a known restore stage.")
+                    .exception();
         }
         return Restoration.Stage.values()[stage.getNumber()];
     }
@@ -173,17 +177,16 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                         .build());
     }
 
-    /* --------------- reading and answering --------------- */
-
     private static void requireFew(String field, int count) {
         if (count > ROWS_MAX) {
-            throw Problem.field(field, "at most %d at once", ROWS_MAX).exception();
+            throw Problem.field(field, "A request may contain at most %d entries.", ROWS_MAX)
+                    .exception();
         }
     }
 
     private static Revision revision(byte[] bytes) {
         Revision revision = RevisionCodec.decode(bytes);
-        var unused = RecordService.view(revision); // fails where it is none of a record that exists
+        var unused = RecordService.view(revision); // Throws unless the revision is a valid live record.
         return revision;
     }
 
@@ -201,7 +204,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
         try {
             return decode.apply(bytes.toByteArray());
         } catch (RuntimeException e) {
-            throw Problem.field(field, "is not what a backup has there: %s", String.valueOf(e.getMessage()))
+            throw Problem.field(field, "The value is not valid backup data: %s", String.valueOf(e.getMessage()))
                     .exception();
         }
     }
@@ -230,8 +233,8 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
         }
         var unused = future.handle((@Nullable T value, @Nullable Throwable failure) -> {
             if (value == null || failure != null) {
-                observer.onError(
-                        GrpcErrors.of(Problems.of(failure == null ? new IllegalStateException("no answer") : failure)));
+                observer.onError(GrpcErrors.of(Problems.of(
+                        failure == null ? new IllegalStateException("The restore step returned no result") : failure)));
             } else {
                 observer.onNext(response.apply(value));
                 observer.onCompleted();

@@ -22,9 +22,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a rebuilt segment has to hear from the catalogue, because the copy that it was rebuilt from may be from before: pools
- * that were deleted since, and changes of others. Their room may be other pools' by now. Reads this node's copies, once they
- * are of after the rebuilding; for one thread, which blocks.
+ * Computes the commands that bring the pools of a rebuilt segment up to date with the catalogue. The source replica may
+ * have missed pool changes and deletions, and a deleted pool's addresses may now belong to another pool. This class
+ * reads the local replicas once they reflect the recovery. Single-threaded; blocks.
  */
 final class EndedPools {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -38,11 +38,13 @@ final class EndedPools {
     }
 
     /**
-     * Commands for the segment, which change nothing where it knows already. Empty for one that was never rebuilt. One that
-     * ends a pool may be refused: what a rebuilt catalogue does not know may be what it lost, and ends only if nobody has
-     * anything in it, or if another pool has taken its place.
+     * Returns idempotent commands for the segment, or none if it was never rebuilt.
      *
-     * @param patienceNanos for this node's copies
+     * <p>A pool that the catalogue lacks is normally deleted. A rebuilt catalogue, however, may merely have lost the
+     * pool. Unless another pool has replaced it, the pool then gets a {@code SealPool}, which the segment rejects while
+     * the pool is in use.
+     *
+     * @param patienceNanos the maximum time to wait for the local replicas to catch up
      */
     List<Command> news(int segment, int incarnation, long patienceNanos) {
         if (incarnation < 2) {
@@ -51,7 +53,8 @@ final class EndedPools {
         awaitCopies(segment, incarnation, patienceNanos);
         SegmentStore catalogue = store.segment(META_SEGMENT);
         int unheardOf = LocalReplicaInspector.unheardOf(
-                catalogue); // before the pools: this copy may be behind a pool that is new
+                catalogue); // Read before the pools: a pool too new for this catalogue replica must not count as
+                            // deleted.
         List<Command> news = new ArrayList<>();
         store.segment(segment).scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             PoolRow known = PoolRow.decode(value.clone());
@@ -75,7 +78,10 @@ final class EndedPools {
                 : new Command.EndPool(gone.instance());
     }
 
-    /** Another pool has its name or its room: no catalogue gives them away before a pool is deleted. */
+    /**
+     * True if another pool has this pool's id or addresses. That proves a deletion, since a catalogue reuses neither
+     * before it.
+     */
     private boolean isSucceeded(PoolSpec gone) {
         boolean[] succeeded = {false};
         store.segment(META_SEGMENT).scan(CatalogueKeys.prefix(CatalogueKeys.ENTRY), (key, value) -> {
@@ -93,7 +99,11 @@ final class EndedPools {
         return now.revision() > known.revision() ? new Command.OpenPool(now) : null;
     }
 
-    /** Pools are taken out of the catalogue for good, so a copy that has the decision to rebuild is new enough. */
+    /**
+     * Waits until the local catalogue is settled and contains the recovery decision, and the local replica has the new
+     * incarnation. Deletions are permanent, so such a catalogue is recent enough: it has every deletion that preceded
+     * the decision.
+     */
     private void awaitCopies(int segment, int incarnation, long patienceNanos) {
         long end = System.nanoTime() + patienceNanos;
         while (incarnations.number(segment) < incarnation
@@ -102,8 +112,8 @@ final class EndedPools {
             if (System.nanoTime() - end > 0) {
                 throw Problem.of(
                                 Reason.SEGMENT_RECOVERING,
-                                "segment %d was rebuilt, and this node cannot see yet which of its pools were changed or"
-                                        + " deleted since: ask again",
+                                "Segment %d was rebuilt, but this node has not caught up enough to check its pools against"
+                                        + " the catalogue. Repeat the command.",
                                 segment)
                         .exception();
             }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The disk work on one node when a recovery replaces a segment's Raft group: it keeps the old log, saves the allocations
- * that only this log holds, and installs the staged copy. For one thread; blocks on disk.
+ * Does the disk work on one node when a recovery replaces a segment's Raft group: keeps the old log, saves the
+ * allocations that only this log contains, and installs the staged copy. Single-threaded; blocks on disk.
  */
 final class GroupSwitch {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSwitch.class);
@@ -37,18 +37,25 @@ final class GroupSwitch {
         this.staged = new StagedCopies(ports.files());
     }
 
-    /** Runs before the groups older than this incarnation are deleted. They must stop even if this fails. */
+    /**
+     * Keeps the logs of the Raft groups older than this incarnation. A failure is only logged, because those groups
+     * must stop regardless.
+     */
     void retireLogs(int segment, int incarnation) {
         try {
             logs.retireBefore(segment, incarnation);
         } catch (IOException | RuntimeException e) {
-            LOG.atError().addKeyValue("segment", segment).setCause(e).log("cannot keep the log of a replaced group");
+            LOG.atError()
+                    .addKeyValue("segment", segment)
+                    .setCause(e)
+                    .log("Cannot keep the log of a replaced Raft group; entries that only this node has may be lost");
         }
     }
 
     /**
      * Writes the allocations in the tail of a retired log to {@link LatePages}, unless the recovery replayed that tail.
-     * Runs while the segment has no writer, before the rows move on. A failure must not keep the rows from moving on.
+     * Runs while the segment has no writer, before the new incarnation changes the rows. A failure is only logged, so
+     * that the replica can still catch up.
      */
     void saveRetiredTails(int segment) {
         try {
@@ -59,9 +66,13 @@ final class GroupSwitch {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("the node is stopping", e);
+            throw new IllegalStateException("The node is stopping", e);
         } catch (IOException | RuntimeException e) {
-            LOG.atError().addKeyValue("segment", segment).setCause(e).log("cannot replay the log of a replaced group");
+            LOG.atError()
+                    .addKeyValue("segment", segment)
+                    .setCause(e)
+                    .log(
+                            "Cannot replay the log of a replaced Raft group; allocations that only this log has may be lost");
         }
     }
 
@@ -80,7 +91,7 @@ final class GroupSwitch {
             LOG.atInfo()
                     .addKeyValue("segment", segment)
                     .addKeyValue("allocations", pages.count())
-                    .log("saved the allocations in the log tail of a replaced group");
+                    .log("Saved the allocations in the log tail of a replaced Raft group");
         }
     }
 
@@ -104,7 +115,10 @@ final class GroupSwitch {
                 && PendingOrphanStore.kept(ports.files(), segment).contains(PendingOrphanStore.Rebuilt.as(decided));
     }
 
-    /** Runs while the segment has no writer, before the new group is created. */
+    /**
+     * Installs the staged copy, if this node has one. Runs while the segment has no writer, before the new Raft group
+     * is created.
+     */
     void installStagedCopy(int segment) {
         Incarnation decided = ports.incarnations().of(segment);
         try {
@@ -127,7 +141,7 @@ final class GroupSwitch {
                 staged.deleteUpTo(segment, durable.incarnation());
             }
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("segment", segment).setCause(e).log("cannot delete obsolete recovery files");
+            LOG.atWarn().addKeyValue("segment", segment).setCause(e).log("Cannot delete obsolete recovery files");
         }
     }
 }

@@ -21,19 +21,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the groups of this node at the incarnations that were decided: leaves those that are over, makes those that this
- * node was named a member of, and has the first entry of each proposed.
+ * Keeps this node's Raft groups at the incarnation that recovery has decided on. It removes obsolete groups, creates
+ * the new groups of which this node is a member, and proposes the first entry of a new group that it leads. It also
+ * bootstraps single-replica segments.
  *
- * <p>A group is over when a newer incarnation was decided, and also when anybody has a copy of one: it would not be
- * there if it had not been decided. So a node that missed everything lets go as soon as it hears from the others.
+ * <p>A group is obsolete once a newer incarnation is decided, or once any peer reports a replica of a newer
+ * incarnation, which cannot exist without such a decision. A node that missed the recovery therefore leaves the old
+ * group when it receives a heartbeat.
  *
- * <p>Threads: one of its own, which may block on disk; {@link #made} from any.
+ * <p>A node creates its member of each incarnation only once, and records that in {@link RecoveryFiles}. A member that
+ * was created again would have forgotten its term, vote and log, which Raft requires to be durable.
+ *
+ * <p>The reconciler has one thread of its own, which may block on disk. Any thread may call the public methods.
  */
 public final class IncarnationReconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IncarnationReconciler.class);
     private static final String UNSETTLED = "nexus_segments_unsettled";
 
-    /** Metric name to help text. */
+    /** The help text of each metric, by name. */
     public static final Map<String, String> HELP =
             Map.of(UNSETTLED, "Recovered segments on this node that block new allocations until they are settled");
 
@@ -96,15 +101,16 @@ public final class IncarnationReconciler implements AutoCloseable {
         try {
             look();
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("looking after rebuilt segments failed, goes on");
+            LOG.atError().setCause(e).log("Reconciling rebuilt segments failed; will retry");
         }
     }
 
-    /** What the operator has to do, in sentences. Any thread. */
+    /** Returns an operator warning for each unsettled segment. */
     public List<String> warnings() {
         return unsettled.stream()
-                .map(segment -> "segment " + segment + " was rebuilt and gives out nothing new until what other copies"
-                        + " held is settled: nexus segment recover " + segment + " --execute")
+                .map(segment -> "Segment " + segment
+                        + " was rebuilt and refuses new allocations until its recovery completes. If no recovery is"
+                        + " running, run `nexus segment recover " + segment + " --execute`.")
                 .toList();
     }
 
@@ -156,14 +162,20 @@ public final class IncarnationReconciler implements AutoCloseable {
         return seated ? () -> make(segment, decided, ports.control().createEmpty(segment)) : null;
     }
 
-    /** A lone segment counts as founded once its group has the first entry, which holds its member. */
+    /**
+     * True once the first Raft group of a single-replica segment has committed its first entry, which holds its
+     * configuration.
+     */
     private boolean isFounded(int segment) {
         return isToFound(segment)
                 && ports.incarnations().of(segment) == null
                 && ports.groups().group(segment).leaderReady();
     }
 
-    /** A group that was made without its first entry, because the last run ended too early, is made anew. */
+    /**
+     * Returns an operation that repeats the bootstrap if a restart left the Raft group without a configuration;
+     * otherwise null.
+     */
     private @Nullable Supplier<CompletableFuture<Void>> foundAgain(int segment) {
         List<NodeEntry> founders = founders(segment);
         boolean isEmpty = ports.groups().group(segment).members().isEmpty();
@@ -171,8 +183,8 @@ public final class IncarnationReconciler implements AutoCloseable {
     }
 
     /**
-     * The members with which the segment's group begins, if this node is one of them and has not made its own yet; null:
-     * if it is to have a member, that has to be taken in by the others.
+     * Returns the initial configuration of the segment's Raft group, if this node belongs to it and has not created its
+     * member yet. Otherwise returns null, and the node can join the group only through a membership change.
      */
     public @Nullable List<NodeEntry> founders(int segment) {
         Incarnation known = ports.incarnations().of(segment);
@@ -195,8 +207,9 @@ public final class IncarnationReconciler implements AutoCloseable {
     }
 
     /**
-     * A lone segment begins on the node that was chosen for its first pool, and only once: whoever got its seat, or lost
-     * the disk with its group, must not begin anew.
+     * True if this node must bootstrap a single-replica segment. Only the node chosen for the segment's first pool does
+     * so, and only once. A node that took over the replica assignment, or lost the Raft group's files, would otherwise
+     * start a second, empty history.
      */
     private boolean isToFound(int segment) {
         return layout.current().isLone(segment)
@@ -204,7 +217,7 @@ public final class IncarnationReconciler implements AutoCloseable {
                 && ports.selfId().equals(ports.incarnations().founder(segment));
     }
 
-    /** The group that {@link #founders} were asked for exists. Blocks on disk. */
+    /** Records that the Raft group was created with the members from {@link #founders}. Blocks on disk. */
     public void founded(int segment) {
         Incarnation known = ports.incarnations().of(segment);
         if (known != null) {
@@ -240,7 +253,7 @@ public final class IncarnationReconciler implements AutoCloseable {
                     .addKeyValue("segment", segment)
                     .addKeyValue("incarnation", known.number())
                     .addKeyValue("parent", known.parent())
-                    .log("proposing the first entry of a rebuilt group");
+                    .log("Proposing the first entry of a rebuilt Raft group");
             ports.logs().begin(known);
         }
     }
@@ -250,7 +263,7 @@ public final class IncarnationReconciler implements AutoCloseable {
                 .addKeyValue("segment", segment)
                 .addKeyValue("hosted", ports.logs().incarnation(segment))
                 .addKeyValue("decided", ports.incarnations().number(segment))
-                .log("changing the group of a rebuilt segment");
+                .log("Switching the Raft group of a segment to its current incarnation");
         CompletableFuture<Void> started;
         try {
             started = operation.get();
@@ -260,13 +273,16 @@ public final class IncarnationReconciler implements AutoCloseable {
         running = started.orTimeout(OPERATION_SECONDS, TimeUnit.SECONDS).handle((done, failure) -> {
             if (failure != null) {
                 notBefore = System.nanoTime() + RETRY_NANOS;
-                LOG.atWarn().addKeyValue("segment", segment).setCause(failure).log("will be tried again");
+                LOG.atWarn()
+                        .addKeyValue("segment", segment)
+                        .setCause(failure)
+                        .log("Switching the Raft group of a segment failed; will retry");
             }
             return done;
         });
     }
 
-    /** Begins nothing any more. */
+    /** Interrupts the background threads without waiting for them. */
     @Override
     public void close() {
         late.close();

@@ -16,9 +16,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the segments of this cluster go on that were rebuilt, and who begins the lone ones, as far as this node knows: from
- * the catalogue, and for the meta group also from what this node agreed to itself. Thread-safe; reads the store again when
- * it changed.
+ * This node's view of the current incarnation of each segment. The decisions come from the catalogue and, for the meta
+ * group, also from the incarnation that this node accepted directly. Thread-safe; rereads the catalogue when its
+ * position changes.
  */
 public final class Incarnations {
     private final SegmentStore catalogue;
@@ -26,13 +26,17 @@ public final class Incarnations {
     private Map<Integer, Incarnation> known = Map.of();
     private @Nullable Position readAt;
 
-    /** @param catalogue the store of segment 0 */
+    /**
+     * Creates the view.
+     *
+     * @param catalogue the store of segment 0
+     */
     public Incarnations(SegmentStore catalogue, RecoveryFiles files) {
         this.catalogue = catalogue;
         this.files = files;
     }
 
-    /** Null for a segment that was never rebuilt. */
+    /** Returns the latest recovery decision for the segment, or null if it was never rebuilt. */
     public synchronized @Nullable Incarnation of(int segment) {
         Position position = catalogue.position();
         if (position != null && !position.equals(readAt)) {
@@ -45,16 +49,16 @@ public final class Incarnations {
         return newer ? agreed : decided;
     }
 
-    /** The incarnation that the segment's group should be of: 1 for one that was never rebuilt. */
+    /** Returns the segment's current incarnation number, which is 1 if it was never rebuilt. */
     public int number(int segment) {
         Incarnation newest = of(segment);
         return newest == null ? 1 : newest.number();
     }
 
     /**
-     * True if the stored catalogue is of this incarnation of the meta group and assigns the node a replica in it. A node
-     * can know of an incarnation before it has its rows, and its plan then still lists the members of the replaced group.
-     * Blocks on disk.
+     * True if the stored catalogue belongs to this incarnation of the meta group and assigns the node a replica in it.
+     * A node can learn of an incarnation before it has its rows, and its topology then still lists the members of the
+     * replaced group. Blocks on disk.
      */
     boolean assignsMetaReplica(int incarnation, String nodeId) {
         Position position = catalogue.position();
@@ -67,7 +71,9 @@ public final class Incarnations {
                         .contains(nodeId);
     }
 
-    /** Id of the node that makes the first group of a lone segment; null for the others. Blocks on disk. */
+    /**
+     * Returns the id of the node that bootstraps a single-replica segment, or null for other segments. Blocks on disk.
+     */
     @Nullable
     String founder(int segment) {
         byte[] row = catalogue.get(CatalogueKeys.founder(segment));

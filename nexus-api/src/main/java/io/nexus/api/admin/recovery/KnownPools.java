@@ -12,20 +12,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a rebuilt catalogue is told of pools: what the nodes' copies of the segments say together. Pure. */
+/**
+ * Merges the pools that the surviving segment replicas know into commands for a rebuilt catalogue. Has no side effects.
+ */
 final class KnownPools {
-    /** Numbers that a node which is gone may have seen given, and no survivor did. */
+    /** Instance numbers to skip, because the lost nodes may have assigned numbers that no survivor has seen. */
     private static final int INSTANCES_SPARE = 1_024;
 
-    /** Half of what a command may have: a pool may be large. */
+    /** Half the size limit of a command, which leaves room for one large pool. */
     private static final int PAGE_BYTES = 256 << 10;
 
     private KnownPools() {}
 
     /**
-     * A pool that is sealed is so for good: a copy that does not know it yet is behind. In pages that fit a command.
+     * Returns the pools in pages that each fit into one command. A pool that any replica has sealed is left out:
+     * sealing is permanent, so the other replicas are merely behind.
      *
-     * @param recovery different for each time that this is told
+     * @param recovery a unique id for this sequence of pages
      */
     static List<PoolsPage> of(Collection<InspectReply> replies, long recovery) {
         Map<Integer, PoolEntry> pools = new LinkedHashMap<>();
@@ -47,7 +50,7 @@ final class KnownPools {
         return pages;
     }
 
-    /** At least one. */
+    /** Splits the pools by encoded size. Returns at least one part. */
     private static List<List<PoolEntry>> parts(Collection<PoolEntry> pools) {
         List<List<PoolEntry>> parts = new ArrayList<>();
         List<PoolEntry> part = new ArrayList<>();
@@ -66,7 +69,7 @@ final class KnownPools {
         return parts;
     }
 
-    /** Of copies of one segment; it shrinks a pool without another revision. */
+    /** Returns the newer of two entries for one pool. A segment completes a shrink without raising the revision. */
     private static PoolEntry later(PoolEntry known, PoolEntry other) {
         return other.revision() > known.revision() || other.equals(known.shrunk()) ? other : known;
     }

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has what {@link OrphanRecorder} wrote down entered where it is free, and reports it: as soon as the rebuilt segment is settled
- * and serves, after a restart too. On a thread of its own, which blocks.
+ * Submits the orphans that this node saved in {@link LatePages} to their segment, and writes a report. It waits until
+ * the rebuilt segment is settled and has a leader. A page is deleted only afterwards, so the work resumes after a
+ * restart. Runs on its own thread, which blocks.
  */
 final class LateOrphans implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LateOrphans.class);
@@ -55,7 +56,7 @@ final class LateOrphans implements AutoCloseable {
         try {
             LatePages.waiting(ports.files()).forEach(this::settleIfServed);
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("looking for what is not settled failed, goes on");
+            LOG.atError().setCause(e).log("Cannot list the saved orphan allocations; will retry");
         }
     }
 
@@ -67,11 +68,17 @@ final class LateOrphans implements AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             notBefore = System.nanoTime() + RETRY_NANOS;
-            LOG.atWarn().addKeyValue("page", page.file()).setCause(e).log("not settled, will be tried again");
+            LOG.atWarn()
+                    .addKeyValue("page", page.file())
+                    .setCause(e)
+                    .log("Cannot adopt the saved orphan allocations; will retry");
         }
     }
 
-    /** Settled, with this copy put right: what the recovery itself found comes first. */
+    /**
+     * True if the local replica has reached the incarnation, is settled and has a leader. The recovery's own orphans
+     * thus take precedence.
+     */
     private boolean serves(Incarnation now) {
         var here = ports.store().segment(now.segment()).position();
         return here != null
@@ -83,9 +90,12 @@ final class LateOrphans implements AutoCloseable {
 
     private void settle(LatePages.Page page, Incarnation now) throws IOException {
         Map<OrphanSearch.Found, ReplicaReport> orphans = page.read();
-        orphans.keySet().removeIf(found -> isThere(now.segment(), found)); // most were renewed since
+        orphans.keySet()
+                .removeIf(found ->
+                        isThere(now.segment(), found)); // The segment has most of them, because they were renewed.
         if (page.ofLog()) {
-            // Up to the fork, an entry either is part of the segment's history or lost to a committed one.
+            // Up to the fork, a log entry is either in the segment's history or was overwritten by a committed entry,
+            // and so never acknowledged.
             Branches branches = BranchesRow.of(ports.store().segment(now.segment()));
             Position left = Position.start(page.segment(), page.incarnation(), page.nonce());
             orphans.keySet()
@@ -109,7 +119,7 @@ final class LateOrphans implements AutoCloseable {
                     .join()
                     .outcome();
             if (!(outcome instanceof Outcome.Accepted accepted)) {
-                throw new IOException("segment " + now.segment() + " refuses: " + outcome);
+                throw new IOException("Segment " + now.segment() + " rejected the orphan allocations: " + outcome);
             }
             report.settled(some, accepted.allocations(), event -> {});
         }
@@ -124,7 +134,7 @@ final class LateOrphans implements AutoCloseable {
                 .addKeyValue("segment", result.getSegment())
                 .addKeyValue("adopted", result.getAdopted())
                 .addKeyValue("report", result.getReport())
-                .log("this copy held allocations that a rebuilt segment went on without: see the report");
+                .log("This node had allocations that a rebuilt segment lacked; check the report for collisions");
     }
 
     private boolean isThere(int segment, OrphanSearch.Found found) {
@@ -133,7 +143,7 @@ final class LateOrphans implements AutoCloseable {
         return OrphanSearch.isIn(row, AllocationRow.decode(orphan.row()));
     }
 
-    /** Begins nothing any more; what is left is settled by the next run. */
+    /** Interrupts the thread. The remaining pages are processed after the next start. */
     @Override
     public void close() {
         thread.shutdownNow();

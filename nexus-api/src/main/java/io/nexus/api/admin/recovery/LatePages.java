@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Allocations that only this node's copy held when it left an incarnation, in files of some thousand each, until they are
- * settled. Each page is settled by itself. For one thread; blocks on disk.
+ * Writes and lists the files of late orphans: allocations that only this node had when it left an incarnation. Each
+ * file is a page of up to {@value #LINES_IN_PAGE} allocations, and is adopted independently. Single-threaded; blocks on
+ * disk.
  */
 final class LatePages {
     private static final int LINES_IN_PAGE = 2_000;
@@ -33,7 +34,11 @@ final class LatePages {
     private final StringBuilder lines = new StringBuilder();
     private int count;
 
-    /** @param left where the copy was */
+    /**
+     * Creates a writer for the orphans in a replica's rows.
+     *
+     * @param left the replica's last position on the old branch
+     */
     LatePages(RecoveryFiles files, Position left) {
         this(files, left, "");
     }
@@ -44,18 +49,18 @@ final class LatePages {
         this.series = series;
     }
 
-    /** Pages for the allocations in a log tail, beside those for the rows. */
+    /** Creates a writer for the orphans in a log tail. Its file names differ from those for the rows. */
     static LatePages ofLog(RecoveryFiles files, Position left) {
         return new LatePages(files, left, LOG_SERIES);
     }
 
     /**
-     * One that waits.
+     * A page that awaits adoption.
      *
-     * @param incarnation that the copy was of; another one may have had the same number
+     * @param incarnation the replica's old incarnation, which is unique only together with the nonce
      */
     record Page(Path file, int segment, int incarnation, long nonce, boolean ofLog, int number) {
-        /** False as long as this node has heard of nothing but what the copy was of. */
+        /** True if the given incarnation has replaced the one that this page came from. */
         boolean isBefore(Incarnation now) {
             return now.number() > incarnation || (now.number() == incarnation && now.nonce() != nonce);
         }
@@ -73,7 +78,7 @@ final class LatePages {
         }
     }
 
-    /** Durable on return. */
+    /** Writes the last page. All pages are durable on return. */
     void end() {
         if (!lines.isEmpty()) {
             write();
@@ -110,7 +115,7 @@ final class LatePages {
                             .thenComparing(Page::file))
                     .toList();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + files.directory(), e);
+            throw new UncheckedIOException("Cannot read " + files.directory(), e);
         }
     }
 }

@@ -25,7 +25,7 @@ import io.nexus.statemachine.storage.Rows;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.util.function.IntPredicate;
 
-/** Looks what this node has of the segments. Thread-safe; blocks on disk. */
+/** Describes this node's replicas to the node that coordinates a recovery. Thread-safe; blocks on disk. */
 final class LocalReplicaInspector {
     private final String selfId;
     private final TopologyTracker layout;
@@ -64,8 +64,8 @@ final class LocalReplicaInspector {
         SegmentStore rows = store.segment(segment);
         Position position = rows.position();
         RaftGroupView.GroupState group = groups.group(segment);
-        // One that waits to be taken in decides nothing, nor does one that stopped because its rows contradict each
-        // other.
+        // A replica counts towards the quorum only if it is in the Raft configuration and has not stopped on an
+        // invariant violation.
         boolean counts = group.members().contains(selfId) && group.condition() != Condition.STOPPED;
         InspectedCopy.Builder copy = InspectedCopy.newBuilder()
                 .setSegment(segment)
@@ -96,7 +96,10 @@ final class LocalReplicaInspector {
                 .orElse(0);
     }
 
-    /** Of the segments, because a catalogue that is lost is what the answer is for. */
+    /**
+     * Adds the pools from the segment replicas, not from the catalogue, because the reply serves to rebuild a lost
+     * catalogue.
+     */
     private void pools(InspectReply.Builder reply) {
         reply.setInstances(unheardOf(store.segment(0)));
         for (int segment = 1; segment < layout.current().groupCount(); segment++) {
@@ -104,7 +107,7 @@ final class LocalReplicaInspector {
         }
     }
 
-    /** Adds the pools that one copy of a segment knows. */
+    /** Adds the pools that one replica of a segment knows. */
     static void addPools(Rows segment, InspectReply.Builder reply) {
         segment.scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             reply.setInstances(Math.max(reply.getInstances(), RowKeys.instance(key) + 1));
@@ -117,7 +120,7 @@ final class LocalReplicaInspector {
         });
     }
 
-    /** The first number of a pool that this copy of the catalogue has not heard of yet. */
+    /** Returns the next pool instance number of this catalogue replica. The replica knows no pool at or above it. */
     static int unheardOf(SegmentStore catalogue) {
         byte[] counter = catalogue.get(CatalogueKeys.nextInstance());
         return counter == null ? 1 : (int) new ByteReader(counter).u32();

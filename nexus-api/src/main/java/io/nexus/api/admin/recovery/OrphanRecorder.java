@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node that was away when a segment was rebuilt, and comes back with its disk: the allocations that its copy holds beyond
- * the point from which the others went on are written down before the copy is put right. {@link LateOrphans} settles them.
- * Whatever became of the node's group, and whoever writes the segment: no rows of another branch are replaced without it.
+ * Saves the orphans of a local replica that has diverged, typically because its node was down during a recovery. The
+ * allocations that the replica applied beyond the fork are written to disk before its rows are replaced, and
+ * {@link LateOrphans} submits them later. Every writer that replaces the rows of another branch calls this listener
+ * first, whatever the state of the node's Raft group.
  */
 public final class OrphanRecorder implements FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanRecorder.class);
@@ -38,7 +39,7 @@ public final class OrphanRecorder implements FeedListener {
         this.files = files;
     }
 
-    /** What the recovery found is settled by itself. */
+    /** Identifies a lease, in order to skip the orphans that the recovery found and adopts itself. */
     private record Tenure(int instance, long unit, Identity owner, long expiresAtMillis) {
         static Tenure of(OrphanSearch.Found found) {
             Orphan orphan = found.orphan();
@@ -47,12 +48,12 @@ public final class OrphanRecorder implements FeedListener {
         }
     }
 
-    /** A failure is logged: the copy has to be put right all the same. */
+    /** Saves the orphans. A failure is only logged, because the diverged rows must be replaced regardless. */
     @Override
     public void beforeBranchReplaced(StoreSnapshot rows, Branches branches) {
         Position left = rows.position();
         if (left.stream() == META_SEGMENT || branches.keeps(Cursor.at(left))) {
-            return; // the others went through everything that is here
+            return; // The meta group has no allocations, and a replica that has not diverged has no orphans.
         }
         try {
             Set<Tenure> known = known(left, branches);
@@ -73,18 +74,22 @@ public final class OrphanRecorder implements FeedListener {
                         .addKeyValue("position", left)
                         .addKeyValue("allocations", pages.count())
                         .log(
-                                "the segment was rebuilt without this copy: what only it holds is kept, to be entered later");
+                                "The segment was rebuilt without this replica; saved its orphan allocations for later adoption");
             }
         } catch (IOException | RuntimeException e) {
             LOG.atError()
                     .addKeyValue("segment", left.stream())
                     .addKeyValue("position", left)
                     .setCause(e)
-                    .log("the segment was rebuilt without this copy, and what only it holds cannot be kept");
+                    .log("The segment was rebuilt without this replica, and its orphan allocations cannot be saved;"
+                            + " their addresses may be allocated twice");
         }
     }
 
-    /** What this copy's own incarnation gave may have been given by another one of the same number. */
+    /**
+     * True if the write of this row is part of the new history. For a row of the replica's own incarnation the nonce is
+     * checked too, because another recovery may have used the same incarnation number.
+     */
     static boolean isKept(AllocationRow row, Position left, Branches branches) {
         return row.incarnation() == left.incarnation()
                 ? branches.keeps(Cursor.at(left).atSeq(row.seq()))
@@ -107,11 +112,11 @@ public final class OrphanRecorder implements FeedListener {
 
     @Override
     public void onStep(Step step) {
-        // It follows what is here.
+        // A change set extends the current branch, so it creates no orphans.
     }
 
     @Override
     public void onInstalled(int segment) {
-        // What was there before is written down by now.
+        // The orphans were saved before the installation.
     }
 }

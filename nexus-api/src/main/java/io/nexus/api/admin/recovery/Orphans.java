@@ -15,9 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocations that somebody was told of, and that the copy which a segment goes on from does not have: on other copies, or
- * written down by an earlier recovery, because the copies that had them are put right as soon as the new group begins. For
- * one thread, which blocks.
+ * Collects the orphans for a recovery: allocations that clients may have been granted but that the source replica
+ * lacks. They come from diverged replicas and from the files of earlier, unfinished recoveries. Those files are needed
+ * because diverged replicas are overwritten as soon as a new Raft group starts. Single-threaded; blocks.
  */
 final class Orphans {
     private static final String MISSING = "no node that answers has what other copies held when the segment was rebuilt"
@@ -27,15 +27,19 @@ final class Orphans {
     private final Nodes nodes;
     private final boolean acceptDataLoss;
 
-    /** The nodes that answer. */
+    /** Access to the reachable nodes. */
     interface Nodes {
         ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException;
 
-        /** Fetches what another node wrote down for the incarnation; true if everything is here now. */
+        /** Fetches the orphans that another node saved for a recovery. Returns true if this node now has all pages. */
         boolean fetch(PendingOrphanStore.Rebuilt rebuilt);
     }
 
-    /** @param acceptDataLoss goes on without what nobody has any more */
+    /**
+     * Creates the collector.
+     *
+     * @param acceptDataLoss true to continue if no reachable node has the orphans of an earlier recovery
+     */
     Orphans(RecoveryFiles files, Nodes nodes, boolean acceptDataLoss) {
         this.files = files;
         this.nodes = nodes;
@@ -43,8 +47,8 @@ final class Orphans {
     }
 
     /**
-     * The plan, which says so if nobody who answers has what an earlier recovery wrote down and did not enter. What another
-     * node has is kept here too.
+     * Returns the plan, with an added loss if no reachable node has the pending orphans of an earlier recovery. As a
+     * side effect, it copies such orphans from other nodes to this one.
      */
     RebuildPlan checked(RebuildPlan plan) {
         try {
@@ -55,11 +59,11 @@ final class Orphans {
             }
             return plan;
         } catch (IOException | UncheckedIOException | MalformedBytes e) {
-            return plan; // it is there and cannot be read: that fails when it is needed, and says why
+            return plan; // The file exists but is unreadable. The rebuild reports that when it needs the file.
         }
     }
 
-    /** Before the segment is rebuilt as planned. */
+    /** Returns each orphan with the replica on which it was found. Must run before the segment is rebuilt. */
     Map<OrphanSearch.Found, ReplicaReport> of(RebuildPlan plan) throws IOException, InterruptedException {
         ReplicaReport source = Objects.requireNonNull(plan.source());
         Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
@@ -71,17 +75,20 @@ final class Orphans {
             }
         }
         for (PendingOrphanStore.Rebuilt earlier : plan.unsettled()) {
-            orphans.putAll(writtenDown(earlier)); // the copies that had it may have been put right
+            orphans.putAll(writtenDown(earlier)); // Their replicas may have been overwritten.
         }
         return orphans;
     }
 
-    /** Of two histories under one number it cannot be told. */
+    /**
+     * True if the source's history includes the write of this row. False if the replicas belong to different
+     * incarnations with the same number, because their sequence numbers are then not comparable.
+     */
     private static boolean ofHistory(AllocationRow row, ReplicaReport orphanage, ReplicaReport source) {
         Position their = position(orphanage);
         Position our = position(source);
         boolean twoHistories = their.incarnation() == our.incarnation() && their.nonce() != our.nonce();
-        boolean isLater = row.incarnation() > our.incarnation() // no table there knows of it
+        boolean isLater = row.incarnation() > our.incarnation() // The source's fork table cannot cover it.
                 || (row.incarnation() == our.incarnation() && row.seq() > our.seq());
         return !twoHistories && !isLater && source.branches().valid(row.incarnation(), row.seq());
     }
@@ -90,14 +97,19 @@ final class Orphans {
         return Objects.requireNonNull(copy.position());
     }
 
-    /** What was found before that incarnation began. Fails with {@link io.nexus.api.error.ProblemException}. */
+    /**
+     * Returns the orphans that a recovery saved before it started its incarnation.
+     *
+     * @throws io.nexus.api.error.ProblemException if no reachable node has them and data loss is not accepted
+     */
     Map<OrphanSearch.Found, ReplicaReport> writtenDown(PendingOrphanStore.Rebuilt rebuilt) throws IOException {
         Map<OrphanSearch.Found, ReplicaReport> found = found(rebuilt);
         if (found == null && !acceptDataLoss) {
             throw Problem.field(
                             "accept_data_loss",
-                            "no node that answers has what other copies held when segment %d was rebuilt: bring back the"
-                                    + " node that was asked then. If it has to be without, say --accept-data-loss",
+                            "No reachable node has the allocations that an earlier recovery of segment %d saved from"
+                                    + " other replicas. Start the node that ran that recovery, or add --accept-data-loss to"
+                                    + " continue without them.",
                             rebuilt.segment())
                     .exception();
         }

@@ -30,9 +30,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a recovery found on other copies, kept on the disks of all nodes until it is settled, so that any of them can go on
- * with it: the copies themselves are put right as soon as the new group begins. In pages that fit a message. Blocks on
- * disk; a disk that fails throws {@link UncheckedIOException}.
+ * Stores the orphans that a recovery found, because the replicas that had them are overwritten as soon as the new Raft
+ * group starts. Every reachable node keeps a copy, so any of them can resume an interrupted recovery. Each file is a
+ * page of JSON lines that fits into one message.
+ *
+ * <p>The methods block on disk, and throw {@link UncheckedIOException} or {@link IOException} if it fails.
  */
 final class PendingOrphanStore {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -44,7 +46,7 @@ final class PendingOrphanStore {
 
     private PendingOrphanStore() {}
 
-    /** True if the segment was rebuilt, as far as this node knows, and waits for what others held. */
+    /** True if the local replica shows that the segment was rebuilt and is not settled yet. */
     static boolean is(NodeStore store, int segment) {
         if (segment == 0) {
             return store.segment(0).get(CatalogueKeys.unsettled()) != null;
@@ -53,8 +55,8 @@ final class PendingOrphanStore {
     }
 
     /**
-     * What a recovery made of a segment. The number alone does not tell: an attempt that failed before it was decided on
-     * left what it had found, and the next one had the same number.
+     * Identifies one recovery attempt for a segment. The incarnation number is not enough: an attempt that fails before
+     * its decision leaves its files behind, and the next attempt uses the same number.
      */
     record Rebuilt(int segment, int incarnation, long nonce) {
         static Rebuilt as(Incarnation incarnation) {
@@ -71,9 +73,7 @@ final class PendingOrphanStore {
         }
     }
 
-    /* --------------- pages --------------- */
-
-    /** At least one. */
+    /** Splits the orphans into pages. Returns at least one, so that an empty result differs from missing files. */
     static List<FoundPage> pages(Incarnation incarnation, Map<OrphanSearch.Found, ReplicaReport> orphans) {
         List<String> lines = new ArrayList<>();
         orphans.forEach((found, at) -> lines.add(line(found, at.name())));
@@ -94,7 +94,7 @@ final class PendingOrphanStore {
         return pages;
     }
 
-    /** With its end. */
+    /** Encodes an orphan as one JSON line, including the newline. */
     static String line(OrphanSearch.Found found, String foundOn) {
         return JSON.createObjectNode()
                         .put("instance", found.orphan().instance())
@@ -105,7 +105,7 @@ final class PendingOrphanStore {
                 + "\n";
     }
 
-    /** What {@link #line} made. */
+    /** Decodes the lines that {@link #line} wrote. */
     static Map<OrphanSearch.Found, ReplicaReport> read(String lines) throws IOException {
         Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();
         for (String line : lines.lines().toList()) {
@@ -120,14 +120,14 @@ final class PendingOrphanStore {
         return orphans;
     }
 
-    /** Durable on return. */
+    /** Writes a page. It is durable on return. */
     static void keep(RecoveryFiles files, FoundPage page) {
         String name = new Rebuilt(page.getSegment(), page.getIncarnation(), page.getNonce()).fileName()
                 + (page.getPages() == 1 ? "" : "-" + page.getPage() + "-of-" + page.getPages()) + ".jsonl";
         files.write(name, page.getLines().toByteArray());
     }
 
-    /** The recoveries of a segment of which this node has pages. */
+    /** Returns the recoveries of a segment for which this node has pages. */
     static List<Rebuilt> kept(RecoveryFiles files, int segment) {
         try {
             return Directories.list(files.directory()).stream()
@@ -138,11 +138,11 @@ final class PendingOrphanStore {
                     .distinct()
                     .toList();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + files.directory(), e);
+            throw new UncheckedIOException("Cannot read " + files.directory(), e);
         }
     }
 
-    /** One page as it is kept here; with 0 pages if it is not. */
+    /** Reads one page. Its page count is 0 if this node does not have it. */
     static FoundPage page(RecoveryFiles files, Rebuilt rebuilt, int page) {
         FoundPage.Builder found = FoundPage.newBuilder()
                 .setSegment(rebuilt.segment)
@@ -162,12 +162,12 @@ final class PendingOrphanStore {
                 }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + files.directory(), e);
+            throw new UncheckedIOException("Cannot read " + files.directory(), e);
         }
         return found.build();
     }
 
-    /** What was kept for this incarnation on this node; null if that is not everything. */
+    /** Reads all orphans of a recovery, or returns null if this node lacks any page. */
     static @Nullable Map<OrphanSearch.Found, ReplicaReport> found(RecoveryFiles files, Rebuilt rebuilt)
             throws IOException {
         Map<OrphanSearch.Found, ReplicaReport> orphans = new LinkedHashMap<>();

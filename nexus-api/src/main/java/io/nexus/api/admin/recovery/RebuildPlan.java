@@ -20,20 +20,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What rebuilding one segment would mean, from what the surviving nodes have. Pure.
+ * The plan for rebuilding one segment, computed from the survivors' reports without side effects.
  *
- * <p>The most advanced copy is gone on from: the newest incarnation, then the largest seq. Copies that lead to it have
- * nothing that it has not. Any other, on a branch that was left or ahead of a source that was asked for, may hold
- * allocations that somebody was told of: those are its orphans. Something may be missing altogether if so many members
- * are gone that they alone could have decided. {@link TailPlan} decides how the log entries beyond the source are used.
+ * <p>The source is the most advanced intact replica, by incarnation and then sequence number, unless the operator names
+ * one. A replica applies only committed entries, so by State Machine Safety a replica whose history is a prefix of the
+ * source's has nothing to add. Any other replica has diverged and may hold orphans. {@link TailPlan} decides how the
+ * log entries beyond the source are used.
  *
- * @param reason for the verdict, in a sentence
- * @param source whose copy is gone on from; null if there is none to go on from or no need to
- * @param number of the incarnation, or less
- * @param members of the new group, preferred owner first
- * @param orphanages copies that may have what the source has not
- * @param losses what may be missing, a sentence each
- * @param decided how the segment was decided to go on last; null: it was never rebuilt
+ * <p>A committed entry is stored on a majority of the voters. If the lost voters form a majority, they may have
+ * committed entries that no survivor has, and the plan reports a possible loss. Otherwise every majority includes a
+ * survivor, so some surviving log contains each committed entry.
+ *
+ * @param reason explains the verdict to the operator
+ * @param source the replica to rebuild from; null unless the verdict is {@code LOST}
+ * @param number a lower bound for the new incarnation number
+ * @param members the voters of the new Raft group, preferred leader first
+ * @param orphanages the diverged replicas
+ * @param losses one description for each possible loss; the report file stores these texts
+ * @param decided the latest recovery decision; null if the segment was never rebuilt
  */
 record RebuildPlan(
         int segment,
@@ -47,17 +51,22 @@ record RebuildPlan(
         List<ReplicaReport> copies,
         Map<String, Standing> standings,
         @Nullable Incarnation decided) {
-    /** Far above how often a segment is rebuilt while the catalogue is of one incarnation. */
+    /** Each incarnation of the meta group has 2^16 incarnation numbers for a segment, far more than it will use. */
     private static final int NUMBER_BITS = 16;
 
     enum Verdict {
-        /** The group can decide: there is nothing to rebuild. */
+        /** The Raft group has a leader or a quorum, so it needs no recovery. */
         HEALTHY,
+        /** The quorum is lost, and the segment can be rebuilt. */
         LOST,
-        /** No node has a copy that could be gone on from. */
+        /** The quorum is lost, and no replica can serve as the source. */
         HOPELESS
     }
 
+    /**
+     * The state of a replica relative to the source. {@code WRONG} means corrupt, {@code NONE} that the node has no
+     * rows, and {@code GONE} that it is unreachable. The names appear in responses.
+     */
     enum Standing {
         SOURCE,
         EQUAL,
@@ -69,11 +78,13 @@ record RebuildPlan(
     }
 
     /**
-     * @param seats members of the segment as the plan has them
-     * @param copies one for each node of the roster
-     * @param wanted id or name of the node to go on from; empty: the most advanced
-     * @param lastNumber the largest incarnation that was ever decided on
-     * @param decided how the segment was decided to go on last; null: it was never rebuilt
+     * Computes the plan.
+     *
+     * @param seats the segment's voters according to the topology
+     * @param copies one report for each node of the cluster
+     * @param wanted the id or name of the source node; empty to choose the most advanced replica
+     * @param lastNumber the highest incarnation number that was ever decided
+     * @param decided the latest recovery decision; null if the segment was never rebuilt
      */
     static RebuildPlan of(
             int segment,
@@ -87,7 +98,7 @@ record RebuildPlan(
                 .filter(copy -> seats.contains(copy.nodeId()) && copy.reachable() && copy.hosted() >= lastNumber)
                 .count();
         if (copies.stream().anyMatch(ReplicaReport::ready) || (alive >= majority && canBegin(decided, copies))) {
-            String reason = alive + " of " + seats.size() + " members are there";
+            String reason = alive + " of " + seats.size() + " voters are available";
             return without(segment, Verdict.HEALTHY, reason, copies, decided);
         }
         ReplicaReport source = copies.stream()
@@ -102,13 +113,14 @@ record RebuildPlan(
                 .orElse(null);
         if (source == null) {
             String reason = wanted.isEmpty()
-                    ? "no node that answers has an intact copy"
-                    : "node " + wanted + " does not answer or has no intact copy";
+                    ? "no reachable node has an intact replica; start a node that has one, or restore a backup"
+                    : "node " + wanted + " is unreachable or has no intact replica; choose another --source";
             return without(segment, Verdict.HOPELESS, reason, copies, decided);
         }
         ReplicaReport ahead = aheadOf(source, copies);
         if (ahead != null) {
-            String reason = source.name() + " is behind " + ahead.name() + ", which is intact: go on from that one";
+            String reason =
+                    source.name() + " is behind " + ahead.name() + ", which is intact; use that node as --source";
             return without(segment, Verdict.HOPELESS, reason, copies, decided);
         }
         Map<String, Standing> standings = standings(copies, source);
@@ -118,7 +130,7 @@ record RebuildPlan(
         return new RebuildPlan(
                 segment,
                 Verdict.LOST,
-                alive + " of " + seats.size() + " members are there, " + majority + " are needed",
+                alive + " of " + seats.size() + " voters are available, " + majority + " are needed",
                 source,
                 next(copies, lastNumber),
                 members(segment, seats, copies, source),
@@ -129,7 +141,7 @@ record RebuildPlan(
                 decided);
     }
 
-    /** False if the copies that the segment was to go on from were lost too, before the new group began. */
+    /** False if the decided incarnation can never start, because the replicas with its initial rows were lost too. */
     private static boolean canBegin(@Nullable Incarnation decided, List<ReplicaReport> copies) {
         return decided == null || copies.stream().anyMatch(copy -> hasBegun(decided, copy) || begins(decided, copy));
     }
@@ -138,12 +150,18 @@ record RebuildPlan(
         return copy.position() != null && at(copy).incarnation() >= decided.number();
     }
 
-    /** The same rows elsewhere are of no use to it: members pull from nobody who is of an older incarnation. */
+    /**
+     * True if a member of the new group has its initial rows. A non-member does not help, because members never fetch
+     * from an older incarnation.
+     */
     private static boolean begins(Incarnation decided, ReplicaReport copy) {
         return copy.position() != null && decided.members().contains(copy.nodeId()) && decided.beginsAt(at(copy));
     }
 
-    /** It would go on following that one until the new group begins. */
+    /**
+     * Returns an intact replica that is ahead on the source's branch, or null. The source would keep replicating from
+     * it until the new group starts.
+     */
     private static @Nullable ReplicaReport aheadOf(ReplicaReport source, List<ReplicaReport> copies) {
         return copies.stream()
                 .filter(ReplicaReport::usable)
@@ -203,7 +221,7 @@ record RebuildPlan(
         return largest + 1;
     }
 
-    /** The source, then members that are there, then whoever else answers. */
+    /** Chooses the new voters: the source first, then the surviving voters, then other reachable nodes. */
     private static List<String> members(
             int segment, List<String> seats, List<ReplicaReport> copies, ReplicaReport source) {
         List<String> reachable = copies.stream()
@@ -246,10 +264,11 @@ record RebuildPlan(
     }
 
     /**
-     * Nothing new is given out before the segment has heard of its pools as they are now.
+     * Returns the incarnation to decide on. It starts unsettled, so it allocates nothing before its pools are up to
+     * date.
      *
-     * @param catalogue incarnation of the meta group, which may go on from a copy that never heard of the numbers that were
-     *     given last: each has numbers of its own
+     * @param catalogue the incarnation of the meta group. A rebuilt catalogue may have lost the latest recovery
+     *     decisions, so each of its incarnations uses a separate range of numbers.
      */
     Incarnation incarnation(long nonce, int catalogue) {
         int first = segment == META_SEGMENT ? 0 : ((catalogue - 1) << NUMBER_BITS) + 1;
@@ -257,23 +276,26 @@ record RebuildPlan(
                 segment, Math.max(number, first), nonce, at(Objects.requireNonNull(source)), members, true);
     }
 
-    /** Earlier recoveries, if what they found on other copies is not on the one where the segment goes on. */
+    /**
+     * Returns the earlier recoveries whose orphans the continuing replica (the source, or else the leader) has not
+     * adopted.
+     */
     List<PendingOrphanStore.Rebuilt> unsettled() {
         List<PendingOrphanStore.Rebuilt> earlier = new ArrayList<>();
         copies.stream()
                 .filter(copy -> segment != META_SEGMENT && (source == null ? copy.ready() : copy == source))
                 .forEach(copy -> {
-                    // The decided recovery took over the findings of the rows from which it starts.
+                    // A decided recovery has taken over the pending orphans of the rows from which it starts.
                     if (copy.unsettled() && (decided == null || !decided.beginsAt(at(copy)))) {
                         earlier.add(PendingOrphanStore.Rebuilt.at(at(copy)));
                     }
                     if (decided != null && decided.number() > at(copy).incarnation()) {
-                        earlier.add(
-                                PendingOrphanStore.Rebuilt.as(decided)); // lost again, with every copy that was of it
+                        earlier.add(PendingOrphanStore.Rebuilt.as(
+                                decided)); // All replicas of that incarnation were lost too.
                     }
                 });
         if (source != null) {
-            // The catalogue that recorded such a recovery may be lost too.
+            // The catalogue may have lost a recovery decision, so the saved files count too.
             copies.stream()
                     .flatMap(copy -> copy.findings().stream())
                     .filter(kept -> kept.incarnation() > at(source).incarnation())
@@ -302,7 +324,10 @@ record RebuildPlan(
                 .orElse(null);
     }
 
-    /** The node that replays a tail has the only copy of the result, so it must be a member of the new Raft group. */
+    /**
+     * Makes the replaying node the first voter of the new Raft group, because it has the only copy of the replayed
+     * rows.
+     */
     RebuildPlan replayedOn(String nodeId) {
         if (tails().replayed() == null) {
             return this;

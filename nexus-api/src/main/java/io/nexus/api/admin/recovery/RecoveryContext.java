@@ -16,12 +16,12 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /**
- * What the rebuilding of segments needs of its node.
+ * The components of a node that recovery uses.
  *
- * @param control lets the feed go before a group starts
- * @param router gets commands decided
- * @param reports what the others said in heartbeats, also those that are gone by now
- * @param intact false for a segment whose copy here is suspect or being replaced
+ * @param control creates and removes Raft groups, and stops the feed from writing to a segment before its group starts
+ * @param router submits commands to the leader of a segment
+ * @param reports the last heartbeat of each peer, including peers that have since failed
+ * @param intact false for a segment whose local replica may be corrupt or is being replaced
  * @param raftDirectory holds the directories of the Raft groups
  * @param genesis the position of a segment before its first log entry
  * @param listener is notified when a staged copy replaces the rows of a segment

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code nexus.v1.RecoveryService}: one recovery at a time on this node, on a thread of its own. It goes on to its end
- * if the caller hangs up.
+ * Implements {@code nexus.v1.RecoveryService}. It runs one recovery at a time, on its own thread. A recovery continues
+ * to its end even if the client disconnects.
  */
 public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryEndpoint.class);
@@ -43,12 +43,12 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
         return files;
     }
 
-    /** The node is in a cluster. */
+    /** Starts accepting requests. Called when the node has joined a cluster. */
     public void open(RecoveryContext running) {
         ports = running;
     }
 
-    /** For the other nodes, to be served on the peer port. */
+    /** Returns the service that answers a recovery coordinator on the peer port. */
     public static BindableService forPeers(RecoveryContext ports) {
         return new RecoveryPeerEndpoint(ports);
     }
@@ -57,19 +57,23 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
     public void recover(RecoverRequest request, StreamObserver<RecoverEvent> observer) {
         RecoveryContext running = ports;
         if (observer instanceof ServerCallStreamObserver<RecoverEvent> server) {
-            // What is said to a caller who hung up is dropped, not thrown.
+            // With a cancel handler, gRPC drops events for a disconnected client instead of throwing.
             server.setOnCancelHandler(() -> {});
         }
         if (running == null) {
-            observer.onError(GrpcErrors.of(
-                    Problem.retry(Reason.NODE_STARTING, RETRY_AFTER, "this node is not in a cluster yet")));
+            observer.onError(GrpcErrors.of(Problem.retry(
+                    Reason.NODE_STARTING,
+                    RETRY_AFTER,
+                    "This node has not joined a cluster yet. Run `nexus status` for details, or use another node.")));
             return;
         }
         try {
             thread.execute(() -> run(running, request, observer));
         } catch (RejectedExecutionException e) {
-            observer.onError(GrpcErrors.of(
-                    Problem.retry(Reason.OVERLOADED, RETRY_AFTER, "a recovery is under way on this node")));
+            observer.onError(GrpcErrors.of(Problem.retry(
+                    Reason.OVERLOADED,
+                    RETRY_AFTER,
+                    "A recovery is already running on this node. Wait for it to finish, then repeat the command.")));
         }
     }
 
@@ -79,10 +83,14 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
             observer.onCompleted();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            observer.onError(GrpcErrors.of(
-                    Problem.retry(Reason.NODE_STOPPING, RETRY_AFTER, "this node is stopping: ask another one")));
+            observer.onError(
+                    GrpcErrors.of(
+                            Problem.retry(
+                                    Reason.NODE_STOPPING,
+                                    RETRY_AFTER,
+                                    "The recovery was interrupted because this node is stopping. Repeat the command on another node.")));
         } catch (RuntimeException e) {
-            LOG.atWarn().setCause(e).log("recovery broke off");
+            LOG.atWarn().setCause(e).log("Recovery failed");
             observer.onError(GrpcErrors.of(Problems.of(e)));
         }
     }

@@ -11,7 +11,7 @@ import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 import java.util.Objects;
 
-/** Plans and answers as messages. Pure. */
+/** Converts a {@link RebuildPlan} to the event that shows it to the operator. */
 final class RecoveryMapper {
     private RecoveryMapper() {}
 

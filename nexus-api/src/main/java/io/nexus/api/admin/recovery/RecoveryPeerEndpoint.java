@@ -22,7 +22,9 @@ import io.nexus.statemachine.codec.IncarnationCodec;
 import io.nexus.statemachine.model.Incarnation;
 import java.io.IOException;
 
-/** Answers a node on which an operator asked for a recovery. Blocks on disk: served by the threads of the peer port. */
+/**
+ * Serves the requests of the node that coordinates a recovery. Runs on the threads of the peer port and blocks on disk.
+ */
 final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerServiceImplBase {
     private final TopologyTracker layout;
     private final LocalReplicaInspector inspection;
@@ -104,7 +106,7 @@ final class RecoveryPeerEndpoint extends RecoveryPeerServiceGrpc.RecoveryPeerSer
     private <T> void answer(String clusterId, StreamObserver<T> observer, Work<T> work) {
         if (!clusterId.equals(layout.current().clusterId())) {
             observer.onError(Status.FAILED_PRECONDITION
-                    .withDescription("this node belongs to another cluster")
+                    .withDescription("This node belongs to another cluster.")
                     .asRuntimeException());
             return;
         }

@@ -25,8 +25,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of each address that a recovery was about: JSON, one object a line, the last one with the sums. Allocations
- * that were kept as they are, are counted and not listed. For one thread; blocks on disk.
+ * Records the outcome for each orphan of a recovery and writes the report file: one JSON object per line, with the
+ * totals in the last line. Allocations that the source already had are counted but not listed. Single-threaded; blocks
+ * on disk.
  */
 final class RecoveryReport {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -39,13 +40,13 @@ final class RecoveryReport {
     private final List<RecoveredAddress> addresses = new ArrayList<>();
 
     private enum Fate {
-        /** Entered: its owner has it again. */
+        /** The holder keeps the address. */
         ADOPTED,
-        /** Its owner has something else by now: nobody gets it as long as he may still use it. */
+        /** The holder now has another address. This one is blocked for as long as the holder may still use it. */
         QUARANTINED,
-        /** Somebody else has it: two subscribers were told that it is theirs. */
+        /** Another subscriber holds the address, so it was granted to two subscribers. */
         COLLIDED,
-        /** No pool has room for it: its pool is gone, or the address is kept out of it. */
+        /** The pool is gone, or the address is excluded, expired or released. */
         UNPLACED
     }
 
@@ -63,9 +64,9 @@ final class RecoveryReport {
     }
 
     /**
-     * Writes down what was found before anything is changed: the copies that had it are about to be put right.
+     * Saves the orphans to disk. Must run before the recovery decision, after which their replicas are overwritten.
      *
-     * @param others hears of each page that is kept here
+     * @param others receives each saved page, to copy it to the other nodes
      */
     void begun(Consumer<FoundPage> others) {
         for (FoundPage page : PendingOrphanStore.pages(incarnation, orphans)) {
@@ -74,7 +75,11 @@ final class RecoveryReport {
         }
     }
 
-    /** @param answers what is so now, see {@code Command.AdoptOrphans} */
+    /**
+     * Records the outcomes of one batch of orphans.
+     *
+     * @param answers the current allocations, as {@code Command.AdoptOrphans} returned them
+     */
     void settled(List<OrphanSearch.Found> some, List<Allocation> answers, Consumer<RecoverEvent> events) {
         for (OrphanSearch.Found each : some) {
             RecoveredAddress settled = settled(each, answers);
@@ -196,7 +201,7 @@ final class RecoveryReport {
         try {
             return JSON.writeValueAsString(line);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a map of texts and numbers cannot be printed", e);
+            throw new IllegalStateException("Cannot serialize a line of the recovery report", e);
         }
     }
 }

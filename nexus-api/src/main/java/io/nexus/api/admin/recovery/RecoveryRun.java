@@ -33,18 +33,30 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One recovery that an operator asked for, on the node that was asked: survey, plan, and if it was said so, the meta
- * group first, then each segment: decide, wait until the new group has begun, tell it of its pools, settle what other
- * copies held, report. Every step may be done again: a recovery that broke off is asked for once more, and finds what is
- * still lost.
+ * Coordinates one recovery on the node that received the operator's request. It surveys all nodes and reports a plan
+ * for each segment. If the request says to execute, it rebuilds the meta group first and then each lost segment:
  *
- * <p>For one thread, which blocks. Fails with {@link io.nexus.api.error.ProblemException}.
+ * <ol>
+ *   <li>Collect the orphans, replay the log tails, and save the orphans on all reachable nodes. No replica has changed
+ *       yet.
+ *   <li>Decide on the new incarnation. For a segment, the decision is an entry committed in the meta group. The meta
+ *       group has no quorum to commit its own decision, so each of its new voters must durably accept it.
+ *   <li>Wait until the new Raft group has a leader that serves.
+ *   <li>Bring the segment's pools up to date, submit the orphans, and write the report. Only now does the segment
+ *       allocate again.
+ * </ol>
+ *
+ * <p>Every step can be repeated, so the operator resumes an interrupted recovery by repeating the request.
+ *
+ * <p>Single-threaded; blocks. Failures are thrown as {@link io.nexus.api.error.ProblemException}.
  */
 final class RecoveryRun implements RecoverySequencer.Steps {
     private static final long DECIDE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(90);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    /** For this node's copies, while others wait, and when nobody does. */
+    /**
+     * The timeout for the local replicas to catch up while other segments are waiting. The final attempt waits longer.
+     */
     private static final long GLANCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -58,10 +70,10 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     private final Orphans orphans;
     private final EndedPools ended;
     private final TailReplay tails;
-    /** Groups that began in this run; this node may hear of them later. */
+    /** The Raft groups that this run started, by segment. The local replicas may not reflect them yet. */
     private final Map<Integer, Begun> begun = new HashMap<>();
 
-    /** A rebuilt segment that gives out nothing new before it is settled what other copies held. */
+    /** A rebuilt segment that is not settled yet, with the orphans to submit to it. */
     private record Begun(
             Incarnation incarnation,
             ReplicaReport source,
@@ -92,7 +104,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
             if (!cluster.has(segment)) {
                 throw Problem.of(
                                 Reason.INVALID_FIELD,
-                                "there is no segment %d, the last is %d",
+                                "Segment %d does not exist. The highest segment number is %d.",
                                 segment,
                                 cluster.groupCount() - 1)
                         .exception();
@@ -125,7 +137,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     public RebuildPlan look(int segment) {
         RebuildPlan plan = plans(List.of(segment)).get(0);
         if (plan.verdict() == RebuildPlan.Verdict.HEALTHY) {
-            say(plan.segment(), "serves again meanwhile: " + plan.reason());
+            say(plan.segment(), "has regained its quorum and needs no recovery: " + plan.reason());
         }
         return plan;
     }
@@ -154,12 +166,10 @@ final class RecoveryRun implements RecoverySequencer.Steps {
                 ports.incarnations().of(segment));
     }
 
-    /* --------------- one segment --------------- */
-
     @Override
     public void rebuild(RebuildPlan plan) throws IOException, InterruptedException {
         ReplicaReport source = Objects.requireNonNull(plan.source());
-        say(plan.segment(), "looking for allocations that only other copies have");
+        say(plan.segment(), "searching for allocations that only other replicas have");
         Map<OrphanSearch.Found, ReplicaReport> found =
                 plan.segment() == META_SEGMENT ? new HashMap<>() : orphans.of(plan);
         Incarnation next =
@@ -176,9 +186,9 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         if (plan.segment() != META_SEGMENT) {
             group.report(ports).begun(survey::share);
         }
-        say(plan.segment(), "deciding on incarnation " + next.number());
+        say(plan.segment(), "committing the decision for incarnation " + next.number());
         decide(next);
-        say(plan.segment(), "waiting for the new group");
+        say(plan.segment(), "waiting for the new Raft group");
         awaitBegun(next);
         begun.put(plan.segment(), group);
     }
@@ -225,7 +235,11 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         String loss = "entry " + index + " breaks an invariant, so it and all later entries are dropped";
         if (!request.getAcceptDataLoss()) {
             throw Problem.field(
-                            "accept_data_loss", "segment %d: %s. To accept that, add --accept-data-loss", segment, loss)
+                            "accept_data_loss",
+                            "Recovery of segment %d stopped before changing it: %s. To accept that loss, add"
+                                    + " --accept-data-loss.",
+                            segment,
+                            loss)
                     .exception();
         }
         say(segment, loss);
@@ -245,11 +259,15 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         for (String member : next.members()) {
             String refusal = survey.agree(member, next);
             if (refusal != null) {
-                throw Problem.of(Reason.NO_LEADER, "node %s does not agree: %s. Ask again", member, refusal)
+                throw Problem.of(
+                                Reason.NO_LEADER,
+                                "Node %s did not accept the new incarnation of the meta group: %s. Repeat the command.",
+                                member,
+                                refusal)
                         .exception();
             }
         }
-        // The others hear of it from the stream too; told now they let go of the old group at once.
+        // The other nodes would learn the decision from the feed, but this makes them leave the old Raft group at once.
         survey.roster().stream()
                 .filter(node -> !next.members().contains(node.nodeId()))
                 .forEach(node -> survey.agree(node.nodeId(), next));
@@ -268,8 +286,8 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         }
         throw Problem.of(
                         Reason.NO_LEADER,
-                        "incarnation %d of segment %d is decided but did not begin within %d s: see the nodes' logs,"
-                                + " and ask again",
+                        "Incarnation %d of segment %d was decided, but its Raft group did not start within %d"
+                                + " seconds. Check the nodes' logs, then repeat the command.",
                         next.number(),
                         next.segment(),
                         TimeUnit.NANOSECONDS.toSeconds(BEGIN_NANOS))
@@ -282,7 +300,11 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         if (group == null) {
             return false;
         }
-        say(segment, "settling");
+        say(
+                segment,
+                segment == META_SEGMENT
+                        ? "collecting the pools from the segments"
+                        : "adopting the allocations of other replicas");
         RecoveryReport report = group.report(ports);
         if (segment == META_SEGMENT) {
             settlePools();
@@ -293,11 +315,14 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         return true;
     }
 
-    /** Also of a recovery that broke off after the new group had begun; null: there is nothing to settle. */
+    /**
+     * Returns the segment's pending work, from this run or from an interrupted one, or null if the segment is settled.
+     */
     private @Nullable Begun unsettled(int segment) throws IOException {
         Begun group = begun.get(segment);
         if (segment == META_SEGMENT && group != null) {
-            return group; // this node may hear of it later; of a segment it has, or that could not be told of its pools
+            return group; // The local catalogue may lag. For other segments, the pool update has already waited for the
+                          // local replica.
         }
         Incarnation next = ports.incarnations().of(segment);
         if (next == null || !PendingOrphanStore.is(ports.store(), segment)) {
@@ -324,7 +349,10 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         }
     }
 
-    /** Also where an earlier recovery did not come so far. */
+    /**
+     * Updates the pools of any segment that was ever rebuilt, because an earlier recovery may have stopped before this
+     * step.
+     */
     @Override
     public void inform(int segment, boolean isLast) throws InterruptedException {
         if (segment == META_SEGMENT) {
@@ -336,14 +364,14 @@ final class RecoveryRun implements RecoverySequencer.Steps {
             if (command instanceof Command.EndPool) {
                 end(segment, command);
             } else if (command instanceof Command.SealPool) {
-                decided(segment, command, random.nextLong()); // refused while somebody may have something in it
+                decided(segment, command, random.nextLong()); // The segment rejects this while the pool is in use.
             } else {
                 submit(segment, command, random.nextLong());
             }
         }
     }
 
-    /** Each step ends some of what is in it. */
+    /** Repeats the deletion until it completes. Each command ends a limited number of allocations. */
     private void end(int segment, Command end) {
         Outcome outcome = decided(segment, end, random.nextLong());
         while (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Reason.OVERLOADED) {
@@ -352,7 +380,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         requireAccepted(outcome);
     }
 
-    /** The catalogue hears of the pools that segments know, and which numbers were given. */
+    /** Gives the rebuilt catalogue the pools that the segments know, and the instance numbers already in use. */
     private void settlePools() throws IOException, InterruptedException {
         List<InspectReply> replies =
                 new ArrayList<>(survey.inspect(List.of(), true).values());

@@ -20,9 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes through the segments of one recovery. Nothing is begun before all of it may be done; and a segment that was lost is
- * looked at again when its turn comes, because those before it take minutes, and nodes come back. None gives out anything
- * new by the rules of an old copy: where the present ones are not known yet, it waits, and the others do not.
+ * Orders the steps of one recovery across its segments. It checks all plans before it changes anything. It surveys a
+ * lost segment again just before the rebuild, because earlier segments can take minutes and nodes may have returned.
+ *
+ * <p>A rebuilt segment must not allocate from outdated pool definitions. If the current ones are not available yet, the
+ * segment stays unsettled and is retried at the end, so that it does not delay the others.
  */
 final class RecoverySequencer {
     private static final Logger LOG = LoggerFactory.getLogger(RecoverySequencer.class);
@@ -32,22 +34,22 @@ final class RecoverySequencer {
     private final Steps steps;
     private final Set<Integer> settled = new HashSet<>();
 
-    /** What is done with one segment. */
+    /** The operations on one segment. */
     interface Steps {
-        /** As it is now. */
+        /** Surveys the segment again and returns a fresh plan. */
         RebuildPlan look(int segment);
 
-        /** Begins a new group, which gives out nothing new until it is settled. */
+        /** Starts a new Raft group, which refuses new allocations until it is settled. */
         void rebuild(RebuildPlan lost) throws IOException, InterruptedException;
 
         /**
-         * Tells a segment what it missed of its pools. Fails with a ProblemException if that is not known yet.
+         * Sends a segment the pool changes that it missed. Throws {@link ProblemException} if they are not known yet.
          *
-         * @param isLast nobody waits for it
+         * @param isLast true for the final attempt, which may wait longer because it delays no healthy segment
          */
         void inform(int segment, boolean isLast) throws InterruptedException;
 
-        /** Enters what other copies held; false if neither this recovery nor an earlier one left that to do. */
+        /** Submits the pending orphans and settles the segment. Returns false if it was already settled. */
         boolean settle(int segment) throws IOException, InterruptedException;
     }
 
@@ -57,15 +59,16 @@ final class RecoverySequencer {
     }
 
     /**
-     * Fails with {@link ProblemException} where a segment cannot, or must not, be rebuilt. If that turns out on the way, or
-     * one fails, the others are gone through first, as far as the catalogue is there for them.
+     * Recovers the segments. A failure to rebuild the meta group ends the run, because all other decisions are
+     * committed there. After any other failure, the remaining segments are processed first.
+     *
+     * @throws ProblemException for a plan that cannot or must not be executed, or for the first failure
      */
     void run(List<RebuildPlan> surveyed) throws InterruptedException {
         surveyed.forEach(this::check);
         List<ProblemException> failures = new ArrayList<>();
         List<Integer> late = new ArrayList<>();
-        // An earlier recovery may have stopped before the catalogue was settled, and no segment hears of its pools
-        // until then.
+        // An earlier recovery may have left the catalogue unsettled, which blocks the pool updates of all segments.
         if (surveyed.stream().noneMatch(plan -> plan.segment() == META_SEGMENT) && open(META_SEGMENT, false) != null) {
             late.add(META_SEGMENT);
         }
@@ -92,7 +95,7 @@ final class RecoverySequencer {
         }
     }
 
-    /** Why that cannot be; null: it is done, or it serves again. */
+    /** Returns the failure, or null if the segment was rebuilt or has regained its quorum. */
     private @Nullable ProblemException rebuild(int segment) throws InterruptedException {
         return failure(segment, () -> {
             RebuildPlan plan = steps.look(segment);
@@ -103,7 +106,7 @@ final class RecoverySequencer {
         });
     }
 
-    /** Why the segment does not serve with all that became of its pools, and of what others held; null: it does. */
+    /** Updates the segment's pools and settles it. Returns the failure, or null on success. */
     private @Nullable ProblemException open(int segment, boolean isLast) throws InterruptedException {
         return failure(segment, () -> {
             steps.inform(segment, isLast);
@@ -111,13 +114,15 @@ final class RecoverySequencer {
                 boolean isSettled = steps.settle(segment);
                 settled.add(segment);
                 if (isSettled) {
-                    steps.inform(segment, isLast); // some pools end only if they are empty, and that is known now
+                    steps.inform(
+                            segment,
+                            isLast); // Some pools are deleted only if empty, which is known only after adoption.
                 }
             }
         });
     }
 
-    /** A part of the recovery of one segment. */
+    /** One step in the recovery of a segment. */
     @FunctionalInterface
     private interface Part {
         void run() throws IOException, InterruptedException;
@@ -134,13 +139,13 @@ final class RecoverySequencer {
         }
     }
 
-    /** A copy, or what was written down, cannot be read: that is this segment's failure, and no other's. */
+    /** Turns an unreadable replica or recovery file into a failure of this segment alone. */
     private static ProblemException brokeOff(int segment, Exception cause) {
-        LOG.atWarn().addKeyValue("segment", segment).setCause(cause).log("recovery of a segment broke off");
+        LOG.atWarn().addKeyValue("segment", segment).setCause(cause).log("Recovery of a segment failed");
         return Problem.retry(
                         Reason.OWNER_UNREACHABLE,
                         RETRY_AFTER,
-                        "the recovery of segment %d broke off: %s",
+                        "Recovery of segment %d failed: %s. Fix the cause, then repeat the command.",
                         segment,
                         String.valueOf(cause.getMessage()))
                 .exception();
@@ -148,14 +153,15 @@ final class RecoverySequencer {
 
     private void check(RebuildPlan plan) {
         if (plan.verdict() == Verdict.HOPELESS) {
-            throw Problem.of(Reason.NO_LEADER, "segment %d: %s", plan.segment(), plan.reason())
+            throw Problem.of(Reason.NO_LEADER, "Segment %d cannot be recovered: %s.", plan.segment(), plan.reason())
                     .exception();
         }
         ReplicaReport outdated = plan.outdatedSurvivor();
         if (outdated != null) {
             throw Problem.of(
                             Reason.UPGRADE_REQUIRED,
-                            "segment %d: only %s has the last log entries, and its version cannot send them. Restart it with this version, then repeat the command",
+                            "Segment %d cannot be recovered yet: only %s has the last log entries, and its version"
+                                    + " cannot send them. Restart it with this version, then repeat the command.",
                             plan.segment(),
                             outdated.name())
                     .exception();
@@ -163,7 +169,8 @@ final class RecoverySequencer {
         if (plan.verdict() == Verdict.LOST && plan.mayLose() && !acceptDataLoss) {
             throw Problem.field(
                             "accept_data_loss",
-                            "%s: %s. If that has to be, say --accept-data-loss",
+                            "Recovering %s may lose acknowledged writes: %s. If the missing nodes cannot return, add"
+                                    + " --accept-data-loss.",
                             plan.segment() == META_SEGMENT ? "the meta group" : "segment " + plan.segment(),
                             plan.losses().get(0))
                     .exception();

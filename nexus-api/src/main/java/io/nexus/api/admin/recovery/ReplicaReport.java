@@ -7,18 +7,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node of the roster has of one segment.
+ * The state of one segment on one node, as a recovery survey found it.
  *
- * @param reachable false: nothing else is known of it
- * @param position of its copy; null: it has none
- * @param intact its rows are what its position says, as far as it knows
- * @param branches the copy's fork table
- * @param hosted incarnation of the segment's group that runs there; 0: none
- * @param ready it leads that group and serves
- * @param logEnd index of the last entry in the group's log there, decided or not; -1: no log
- * @param heard the largest seq of the copy's incarnation that any node ever told that one
- * @param unsettled the segment was rebuilt, and this copy has not what that recovery found on others
- * @param findings the earlier recoveries whose findings the node has on disk
+ * @param reachable false if the node did not respond, in which case the remaining fields are placeholders
+ * @param position the last applied position; null if the node has no rows
+ * @param intact false if the node suspects that its rows are corrupt, or is replacing them
+ * @param branches the replica's fork table
+ * @param hosted the incarnation of the Raft group in which the node votes; 0 if there is none
+ * @param ready true if the node leads that group and serves requests
+ * @param logEnd the last index in the node's Raft log, committed or not; -1 if it has no log
+ * @param heard the highest sequence number in the replica's incarnation that peers have reported to the node
+ * @param unsettled true if the segment was rebuilt and this replica has not applied the adoption of the orphans
+ * @param findings the earlier recoveries whose orphans the node has on disk
  * @param logs the segment's Raft logs on the node; null if they were not requested, or if its version cannot send them
  */
 public record ReplicaReport(
@@ -36,7 +36,7 @@ public record ReplicaReport(
         List<PendingOrphanStore.Rebuilt> findings,
         @Nullable List<LogSummary> logs) {
 
-    /** A copy without findings, whose logs are unknown. */
+    /** Creates a report without saved orphans or log summaries. */
     ReplicaReport(
             String nodeId,
             String name,
@@ -54,7 +54,10 @@ public record ReplicaReport(
                 null);
     }
 
-    /** A node that never stored a row has an empty copy at {@code genesis}, provided that its log starts there. */
+    /**
+     * Adds the log summaries. A node that never stored a row counts as an empty replica at {@code genesis}, provided
+     * that its log starts there.
+     */
     ReplicaReport withLogs(List<LogSummary> described, Position genesis) {
         boolean isEmpty = position == null && described.stream().anyMatch(log -> log.continues(genesis));
         return new ReplicaReport(

@@ -37,12 +37,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Asks every node of the roster, this one included. For one thread, which blocks. */
+/**
+ * The recovery coordinator's client for all nodes of the cluster, including the local one. It inspects their replicas,
+ * reads their rows and logs, and distributes orphans and the meta group's recovery decision. Single-threaded; blocks.
+ */
 final class Survey implements Orphans.Nodes, TailReplay.Survivors {
     private static final long ANSWER_SECONDS = 5;
-    /** A node reads a whole log to describe it. */
+    /** Long, because a node reads its whole log to summarize it. */
     private static final long LOG_SECONDS = 120;
-    /** All pools of a full catalogue; other answers of peers are smaller by far. */
+    /** Fits all pools of a full catalogue, which is by far the largest response. */
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
     private final RecoveryContext ports;
@@ -59,7 +62,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
         return ports.layout().current().nodes();
     }
 
-    /** What each node that answers has. */
+    /** Returns the reply of each reachable node, by node id. */
     Map<String, InspectReply> inspect(List<Integer> segments, boolean pools) {
         InspectRequest request = InspectRequest.newBuilder()
                 .setClusterId(ports.layout().current().clusterId())
@@ -67,7 +70,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
                 .setPools(pools)
                 .build();
         Map<String, InspectReply> replies = new ConcurrentHashMap<>();
-        // All at once: a machine that is switched off does not even refuse.
+        // Query in parallel, because a request to a powered-off machine fails only by timing out.
         roster().parallelStream().forEach(node -> {
             InspectReply reply = node.nodeId().equals(ports.selfId()) ? own.look(request) : ask(node, request);
             if (reply != null) {
@@ -82,11 +85,11 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
         try {
             return stub == null ? null : stub.inspect(request);
         } catch (StatusRuntimeException e) {
-            return null; // gone, as far as anybody can tell from here
+            return null; // A node that does not respond counts as lost.
         }
     }
 
-    /** Why the node does not agree to how the meta group goes on; null if it does. */
+    /** Asks a node to accept a new incarnation of the meta group. Returns null if it does, and otherwise the reason. */
     @Nullable
     String agree(String nodeId, Incarnation next) {
         if (nodeId.equals(ports.selfId())) {
@@ -94,7 +97,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
         }
         RecoveryPeerServiceGrpc.RecoveryPeerServiceBlockingStub stub = stub(nodeId);
         if (stub == null) {
-            return "it is not in the roster";
+            return "it is not a member of the cluster";
         }
         try {
             AgreeMetaReply reply = stub.agreeMeta(AgreeMetaRequest.newBuilder()
@@ -107,7 +110,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
         }
     }
 
-    /** Has every other node that answers keep what was found, in case this one cannot settle it. */
+    /** Copies a page of orphans to every other reachable node, so that any of them can resume the recovery. */
     void share(FoundPage page) {
         FoundPage named = page.toBuilder()
                 .setClusterId(ports.layout().current().clusterId())
@@ -116,7 +119,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
             try {
                 var unused = node.keepFound(named);
             } catch (StatusRuntimeException e) {
-                return; // it may be gone; whoever goes on asks all of them
+                return; // Best effort: a resumed recovery asks every node for the page.
             }
         });
     }
@@ -127,7 +130,10 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
                 copy.nodeId(), segment, ports.layout().current().clusterId(), ports.peers(), ports.store());
     }
 
-    /** The copies with their logs. A node that answered the survey must answer this too, or its log would be dropped. */
+    /**
+     * Adds the log summaries to the reports. Fails if a reachable node does not deliver them, because its log would be
+     * ignored.
+     */
     List<ReplicaReport> withLogs(int segment, List<ReplicaReport> copies) {
         List<ReplicaReport> described = new ArrayList<>();
         for (ReplicaReport copy : copies) {
@@ -140,7 +146,8 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
             } catch (IOException | StatusRuntimeException e) {
                 throw Problem.of(
                                 Reason.OWNER_UNREACHABLE,
-                                "cannot read the log of segment %d on %s: %s. Repeat the command, or stop that node to recover without it",
+                                "Cannot read the log of segment %d on %s: %s. Repeat the command, or stop that node to"
+                                        + " recover without it.",
                                 segment,
                                 copy.name(),
                                 String.valueOf(e.getMessage()))
@@ -150,7 +157,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
         return described;
     }
 
-    /** Null if the node's version cannot send its logs. */
+    /** Returns null if the node's version cannot send its logs. */
     private @Nullable List<LogSummary> logs(ReplicaReport copy, int segment) throws IOException {
         if (copy.nodeId().equals(ports.selfId())) {
             return ownLogs.summaries(segment);
@@ -251,7 +258,7 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
                         .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** One for each node of the roster. */
+    /** Returns one report for each node of the cluster, reachable or not. */
     List<ReplicaReport> copies(int segment, Map<String, InspectReply> replies) {
         List<ReplicaReport> copies = new ArrayList<>();
         for (NodeEntry node : roster()) {
@@ -291,7 +298,10 @@ final class Survey implements Orphans.Nodes, TailReplay.Survivors {
                 null);
     }
 
-    /** The largest incarnation of the segment that was decided or agreed on, as far as any node that answers knows. */
+    /**
+     * Returns the segment's highest known incarnation number. For the meta group, this includes numbers that a
+     * reachable node has accepted.
+     */
     int lastNumber(int segment, Map<String, InspectReply> replies) {
         int agreed = segment == 0
                 ? replies.values().stream()

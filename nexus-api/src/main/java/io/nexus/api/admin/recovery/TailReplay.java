@@ -24,7 +24,7 @@ final class TailReplay {
     private final RecoveryFiles files;
     private final Survivors survivors;
 
-    /** The rows and logs of the nodes that answer, this one included. */
+    /** Access to the rows and logs of the reachable nodes, including this one. */
     interface Survivors {
         ReplicaRowCursor open(ReplicaReport copy, int segment) throws IOException;
 
@@ -36,7 +36,7 @@ final class TailReplay {
         this.survivors = survivors;
     }
 
-    /** The rows of the plan's source. The caller closes the copy. */
+    /** Copies the rows of the plan's source. The caller closes the copy. */
     ScratchCopy copySource(RebuildPlan plan) throws IOException, InterruptedException {
         ReplicaReport source = Objects.requireNonNull(plan.source());
         Position base = Objects.requireNonNull(source.position());
@@ -60,7 +60,7 @@ final class TailReplay {
     }
 
     /**
-     * The allocations that only the conflicting tails made, with the node on which each was found.
+     * Returns the allocations that only the conflicting tails made, each with the node on which it was found.
      *
      * @param recovered the rows from which the segment continues
      */

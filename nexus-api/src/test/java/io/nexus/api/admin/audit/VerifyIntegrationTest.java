@@ -91,7 +91,7 @@ class VerifyIntegrationTest {
             assertThat(found.getSegment()).isEqualTo(segment);
             assertThat(found.getViolations(0).getKind()).isEqualTo("index");
             assertThat(found.getViolations(0).getDetail()).contains("s-7");
-            assertThat(found.getAction()).contains("mended");
+            assertThat(found.getAction()).contains("rebuilt from the rows");
             assertThat(nodes.metric(2, "nexus_invariant_violations_total{kind=\"index\"}"))
                     .isEqualTo(1);
             assertThat(nodes.metric(0, "nexus_invariant_violations_total{kind=\"index\"}"))
@@ -120,7 +120,7 @@ class VerifyIntegrationTest {
             VerifyReport report = verify(nodes);
             assertThat(report.getViolations()).isEqualTo(1);
             assertThat(report.getAuditsList())
-                    .anySatisfy(audit -> assertThat(audit.getAction()).contains("stops on this node"));
+                    .anySatisfy(audit -> assertThat(audit.getAction()).contains("is stopping on this node"));
             Awaitility.await("the next entry is not applied")
                     .atMost(60, TimeUnit.SECONDS)
                     .until(() -> refused(nodes) && condition(nodes).equals("stopped"));

@@ -150,7 +150,7 @@ class OrphanSearchTest {
         RecoveryFiles files = new RecoveryFiles(dir.resolve("recovery"));
         assertThat(files.agree(second)).isNull();
         assertThat(files.agree(second)).isNull();
-        assertThat(files.agree(other)).contains("agreed to incarnation 2");
+        assertThat(files.agree(other)).contains("accepted incarnation 2");
         files.make(3, 2);
         RecoveryFiles again = new RecoveryFiles(dir.resolve("recovery"));
         assertThat(again.meta()).isEqualTo(second);

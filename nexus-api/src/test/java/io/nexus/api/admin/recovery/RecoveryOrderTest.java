@@ -132,7 +132,7 @@ final class RecoveryOrderTest implements RecoverySequencer.Steps {
         failures.add(failure);
         assertThatThrownBy(() -> new RecoverySequencer(false, this).run(List.of(look(3), look(2))))
                 .isInstanceOf(ProblemException.class)
-                .hasMessageContaining("segment 3 broke off: " + why);
+                .hasMessageContaining("segment 3 failed: " + why);
         assertThat(done).contains("rebuild 3", "settle 2").doesNotContain("settle 3");
     }
 

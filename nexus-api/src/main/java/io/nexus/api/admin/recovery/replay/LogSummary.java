@@ -19,11 +19,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What recovery must know of a non-empty Raft log to compare it with rows and with other logs.
+ * Summarizes a non-empty Raft log, so that recovery can compare it with rows and other logs without transferring it.
  *
  * @param terms the term of the entries from each index on; the first key is the first index of the log
  * @param lastCommand index of the last entry with commands; -1 if there is none
- * @param lastPoolChange index of the last entry that may open, change or end a pool in a segment; -1 if there is none
+ * @param lastPoolChange index of the last entry that may open, change or delete a pool in a segment; -1 if there is
+ *     none
  * @param parent the rows from which this incarnation starts; null unless the log holds its first command
  */
 public record LogSummary(
@@ -96,7 +97,9 @@ public record LogSummary(
         return run == null || index > lastIndex ? -1 : run.getValue();
     }
 
-    /** True if this log holds the last entry of the other. By Raft's log matching, the other then adds nothing. */
+    /**
+     * True if this log holds the last entry of the other. By the Log Matching Property, the other then adds nothing.
+     */
     boolean covers(LogSummary other) {
         return incarnation == other.incarnation && termAt(other.lastIndex) == other.lastTerm();
     }

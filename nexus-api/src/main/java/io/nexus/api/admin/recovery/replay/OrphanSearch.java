@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which allocations one copy has that another has not: both are read once, in key order, side by side. Memory only for
- * what differs.
+ * Finds the allocations that a diverged replica has and the source replica lacks. It reads both once, as a merge join
+ * in key order, and keeps only the differences in memory.
  */
 public final class OrphanSearch {
     private final ReplicaRowCursor theirs;
@@ -25,7 +25,9 @@ public final class OrphanSearch {
     private final Predicate<AllocationRow> ofHistory;
     private final List<Found> found = new ArrayList<>();
 
-    /** An allocation that the other copy does not have, or for less time, or that somebody else has there. */
+    /**
+     * An orphan and its holder. The source has the address free, with a shorter lease, or allocated to another holder.
+     */
     public record Found(Orphan orphan, Identity owner) {}
 
     private OrphanSearch(ReplicaRowCursor theirs, ReplicaRowCursor ours, Predicate<AllocationRow> ofHistory) {
@@ -35,11 +37,12 @@ public final class OrphanSearch {
     }
 
     /**
-     * Blocks until both are read.
+     * Returns the orphans. Blocks while it reads the replicas.
      *
-     * @param theirs the copy that may have more
-     * @param ours the one that is gone on from
-     * @param ofHistory true for a row that our history went through too: if it is not there now, it has ended since
+     * @param theirs the diverged replica
+     * @param ours the source replica
+     * @param ofHistory true for a row that the source's history also wrote; if the source lacks it now, the allocation
+     *     has ended and is no orphan
      */
     public static List<Found> in(ReplicaRowCursor theirs, ReplicaRowCursor ours, Predicate<AllocationRow> ofHistory)
             throws IOException, InterruptedException {
@@ -73,7 +76,7 @@ public final class OrphanSearch {
         }
     }
 
-    /** True if its owner has that there too, for as long as he was told. */
+    /** True if the other row allocates the address to the same holder for at least as long. */
     public static boolean isIn(byte @Nullable [] other, AllocationRow row) {
         return other != null
                 && UnitRow.decode(other) instanceof AllocationRow known

@@ -15,9 +15,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node must remember of rebuilt segments that no log can tell it: how the meta group itself goes on, and which
- * groups of newer incarnations it has made, because a group is made once. Below {@code recovery/} in the data
- * directory, with the reports. Thread-safe; blocks on disk; a disk that fails throws {@link UncheckedIOException}.
+ * Manages {@code recovery/} in the data directory, which holds the reports and the recovery state that no Raft log can
+ * hold. That state is the meta group incarnation that this node accepted, and the Raft groups that it has created,
+ * because it must create each only once.
+ *
+ * <p>Thread-safe. The methods block on disk, and throw {@link UncheckedIOException} if it fails.
  */
 public final class RecoveryFiles {
     private static final String SCRATCH = "scratch";
@@ -28,7 +30,11 @@ public final class RecoveryFiles {
     private final Map<Integer, Integer> groups = new TreeMap<>();
     private @Nullable Incarnation meta;
 
-    /** @param directory made when something is to be remembered */
+    /**
+     * Loads the stored state.
+     *
+     * @param directory created on the first write
+     */
     public RecoveryFiles(Path directory) {
         this.directory = directory;
         this.metaFile = directory.resolve("meta-incarnation");
@@ -42,9 +48,10 @@ public final class RecoveryFiles {
                 groups.put(Integer.parseInt(words[0]), Integer.parseInt(words[1]));
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + directory, e);
+            throw new UncheckedIOException("Cannot read " + directory, e);
         } catch (RuntimeException e) {
-            throw new IllegalStateException(directory + " is damaged: replace this node", e);
+            throw new IllegalStateException(
+                    directory + " is corrupt. Replace this node, as described in docs/operations/membership.md.", e);
         }
     }
 
@@ -62,15 +69,16 @@ public final class RecoveryFiles {
         Directories.delete(directory.resolve(SCRATCH));
     }
 
-    /** How the meta group goes on, as this node agreed; null if it never had to. */
+    /** Returns the latest meta group incarnation that this node accepted, or null if there is none. */
     public synchronized @Nullable Incarnation meta() {
         return meta;
     }
 
     /**
-     * Agrees to how the meta group goes on. Durable on return.
+     * Durably accepts a new incarnation of the meta group. As with a Raft vote, the node accepts at most one proposal
+     * per number, and none below the number that it has accepted.
      *
-     * @return why not; null if this node agrees, now or before
+     * @return null if the node accepts the proposal or already has; otherwise the reason for refusing
      */
     public synchronized @Nullable String agree(Incarnation next) {
         Incarnation known = meta;
@@ -78,31 +86,31 @@ public final class RecoveryFiles {
             return null;
         }
         if (known != null && known.number() >= next.number()) {
-            return "this node agreed to incarnation " + known.number() + " of the meta group already";
+            return "it has already accepted incarnation " + known.number() + " of the meta group";
         }
         write(metaFile, IncarnationCodec.encode(next));
         meta = next;
         return null;
     }
 
-    /** True if this node made the first group of a lone segment, whatever became of it. */
+    /** True if this node ever bootstrapped the single-replica segment, even if the Raft group is gone. */
     public synchronized boolean founded(int segment) {
         return groups.containsKey(segment);
     }
 
-    /** The first group of a lone segment exists; durable on return. */
+    /** Durably records that this node has bootstrapped a single-replica segment. */
     public synchronized void found(int segment) {
         if (!founded(segment)) {
             keep(segment, 1);
         }
     }
 
-    /** True if this node made its member of that incarnation's group. */
+    /** True if this node has created its Raft group member for this incarnation or a later one. */
     public synchronized boolean made(int segment, int incarnation) {
         return groups.getOrDefault(segment, 1) >= incarnation;
     }
 
-    /** The member exists; durable on return. */
+    /** Durably records that this node has created its Raft group member for the incarnation. */
     public synchronized void make(int segment, int incarnation) {
         if (!made(segment, incarnation)) {
             keep(segment, incarnation);
@@ -117,7 +125,7 @@ public final class RecoveryFiles {
         write(groupsFile, text.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Writes a file beside these, whole or not at all. */
+    /** Writes a file in the directory, atomically and durably. */
     public Path write(String name, byte[] content) {
         Path file = directory.resolve(name);
         write(file, content);
@@ -129,7 +137,7 @@ public final class RecoveryFiles {
             Files.createDirectories(directory);
             DurableFile.replace(file, content);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + file, e);
+            throw new UncheckedIOException("Cannot write " + file, e);
         }
     }
 }

@@ -168,7 +168,7 @@ public final class ScratchCopy implements AutoCloseable {
                     .addKeyValue("segment", base.stream())
                     .addKeyValue("index", entry.index())
                     .setCause(e)
-                    .log("replay ends before an entry that cannot be applied");
+                    .log("Replay stopped before an entry that violates an invariant");
             return false;
         }
         recordEndedLeases();

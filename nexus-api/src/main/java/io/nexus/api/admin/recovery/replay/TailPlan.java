@@ -9,16 +9,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how recovery uses the Raft logs of the survivors. Pure.
+ * Decides how recovery uses the Raft logs of the survivors. Has no side effects.
  *
- * <p>The rows of the source are committed. A log that holds a different entry at their index lost to another leader, so
- * none of its later entries was ever committed or acknowledged. Among the logs that continue the rows, the most up to
- * date one (by last term, then last index, as in a Raft election) is replayed. Any other log that continues the rows
- * with different entries may still be the one that the lost replicas committed.
+ * <p>The rows of the source reflect only committed entries. A log with a different term at their last applied index
+ * conflicts with a committed entry, so by the Log Matching Property none of its later entries was ever committed or
+ * acknowledged.
+ *
+ * <p>Among the logs that continue the rows, the most up-to-date one is replayed: by incarnation, then by last term and
+ * last index, as in Raft's election restriction. That restriction guarantees all committed entries only if a majority
+ * is compared, and the survivors may be fewer. Any other log that continues the rows with different entries may therefore
+ * be the one that the lost replicas committed, so its allocations become orphans.
  *
  * @param replayed the tail that becomes part of the segment; null if no log has commands beyond the rows
  * @param conflicting the tails whose allocations are adopted afterwards
- * @param losses one sentence for each log with entries that recovery cannot use
+ * @param losses one sentence for each log with entries that recovery cannot use; the report file stores these texts
  */
 public record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> losses) {
     public static final TailPlan NONE = new TailPlan(null, List.of(), List.of());
