@@ -3,6 +3,7 @@ package io.nexus.api.admin.audit;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
@@ -22,10 +23,8 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +34,11 @@ import org.jspecify.annotations.Nullable;
 public final class AuditEndpoint extends AuditServiceGrpc.AuditServiceImplBase implements AutoCloseable {
     private static final int AUDITS_MAX = 2;
     private static final long CLOSE_SECONDS = 5;
+    /** Far above the number of nodes in a cluster; the semaphores are the effective limit. */
+    private static final int MAX_THREADS = 4_096;
 
-    private final AtomicInteger threads = new AtomicInteger();
     /** Uses one thread for each running request, and one for each node that a verification is waiting for. */
-    private final ExecutorService executor = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "audit-" + threads.incrementAndGet());
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService executor = Threads.daemons("audit").onDemandPool(MAX_THREADS);
 
     private final Semaphore verifications = new Semaphore(1);
     private final Semaphore audits = new Semaphore(AUDITS_MAX);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
@@ -35,9 +36,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
@@ -53,8 +52,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private final NodeStore store;
     private final ClusterView cluster;
     private final Records records;
-    private final ThreadPoolExecutor readers = new ThreadPoolExecutor(
-            0, READERS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> new Thread(task, "backup"));
+    private final ThreadPoolExecutor readers = Threads.named("backup").onDemandPool(READERS);
     private final IntPredicate intact;
 
     /**

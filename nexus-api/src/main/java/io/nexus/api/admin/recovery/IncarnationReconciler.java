@@ -2,6 +2,7 @@ package io.nexus.api.admin.recovery;
 
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.TopologyTracker;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.metrics.Meters;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +52,7 @@ public final class IncarnationReconciler implements AutoCloseable {
     private final LateOrphans late;
     private final GroupSwitch groupSwitch;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "recovery-keeper"));
+            Threads.named("incarnation-reconciler").scheduler();
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
     private volatile long notBefore = System.nanoTime();
     private volatile List<Integer> unsettled = List.of();

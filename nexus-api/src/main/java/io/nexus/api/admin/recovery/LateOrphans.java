@@ -1,6 +1,7 @@
 package io.nexus.api.admin.recovery;
 
 import io.nexus.api.admin.recovery.replay.OrphanSearch;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.v1.RecoveryResult;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Position;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +36,7 @@ final class LateOrphans implements AutoCloseable {
 
     private final RecoveryContext ports;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "late-orphans"));
+            Threads.named("late-orphans").scheduler();
 
     private long notBefore = System.nanoTime();
 

@@ -3,7 +3,6 @@ package io.nexus.api.admin.recovery;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.admin.recovery.replay.LogSummary;
-import io.nexus.api.admin.recovery.replay.TailPlan;
 import io.nexus.api.cluster.ring.RingPlanner;
 import io.nexus.crdt.Cursor;
 import io.nexus.crdt.Position;

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
@@ -14,9 +15,7 @@ import io.nexus.statemachine.model.Reason;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +30,7 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
 
     private final RecoveryFiles files;
     private final SecureRandom random = new SecureRandom();
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0, 1, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> new Thread(task, "recovery"));
+    private final ThreadPoolExecutor thread = Threads.named("recovery").onDemandPool(1);
     private volatile @Nullable RecoveryContext ports;
 
     public RecoveryEndpoint(RecoveryFiles files) {

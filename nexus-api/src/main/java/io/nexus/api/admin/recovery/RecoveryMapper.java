@@ -1,6 +1,5 @@
 package io.nexus.api.admin.recovery;
 
-import io.nexus.api.admin.recovery.replay.TailPlan;
 import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.v1.LogTail;
 import io.nexus.api.v1.RecoverEvent;

@@ -5,7 +5,6 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.admin.recovery.replay.OrphanSearch;
 import io.nexus.api.admin.recovery.replay.ScratchCopy;
 import io.nexus.api.admin.recovery.replay.StagedCopies;
-import io.nexus.api.admin.recovery.replay.TailPlan;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.v1.InspectReply;
@@ -322,7 +321,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         Begun group = begun.get(segment);
         if (segment == META_SEGMENT && group != null) {
             return group; // The local catalogue may lag. For other segments, the pool update has already waited for the
-                          // local replica.
+            // local replica.
         }
         Incarnation next = ports.incarnations().of(segment);
         if (next == null || !PendingOrphanStore.is(ports.store(), segment)) {

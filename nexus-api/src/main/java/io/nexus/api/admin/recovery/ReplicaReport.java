@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param findings the earlier recoveries whose orphans the node has on disk
  * @param logs the segment's Raft logs on the node; null if they were not requested, or if its version cannot send them
  */
-public record ReplicaReport(
+record ReplicaReport(
         String nodeId,
         String name,
         boolean reachable,

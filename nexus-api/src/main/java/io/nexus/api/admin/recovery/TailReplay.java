@@ -1,11 +1,10 @@
 package io.nexus.api.admin.recovery;
 
+import io.nexus.api.admin.recovery.TailPlan.Tail;
 import io.nexus.api.admin.recovery.replay.LogReader;
 import io.nexus.api.admin.recovery.replay.OrphanSearch;
 import io.nexus.api.admin.recovery.replay.RecoveryFiles;
 import io.nexus.api.admin.recovery.replay.ScratchCopy;
-import io.nexus.api.admin.recovery.replay.TailPlan;
-import io.nexus.api.admin.recovery.replay.TailPlan.Tail;
 import io.nexus.api.replication.sink.ReplicaRowCursor;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.rows.AllocationRow;

@@ -3,9 +3,8 @@ package io.nexus.api.admin.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.admin.recovery.RebuildPlan.Verdict;
+import io.nexus.api.admin.recovery.TailPlan.Tail;
 import io.nexus.api.admin.recovery.replay.LogSummary;
-import io.nexus.api.admin.recovery.replay.TailPlan;
-import io.nexus.api.admin.recovery.replay.TailPlan.Tail;
 import io.nexus.crdt.Branches;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;

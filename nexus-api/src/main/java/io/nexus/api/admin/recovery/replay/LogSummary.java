@@ -83,7 +83,7 @@ public record LogSummary(
                 || command instanceof RestoreCommand;
     }
 
-    long firstIndex() {
+    public long firstIndex() {
         return terms.firstKey();
     }
 
@@ -92,7 +92,7 @@ public record LogSummary(
     }
 
     /** -1 if the log has no entry at this index. */
-    long termAt(long index) {
+    public long termAt(long index) {
         Map.Entry<Long, Long> run = terms.floorEntry(index);
         return run == null || index > lastIndex ? -1 : run.getValue();
     }
@@ -100,7 +100,7 @@ public record LogSummary(
     /**
      * True if this log holds the last entry of the other. By the Log Matching Property, the other then adds nothing.
      */
-    boolean covers(LogSummary other) {
+    public boolean covers(LogSummary other) {
         return incarnation == other.incarnation && termAt(other.lastIndex) == other.lastTerm();
     }
 

@@ -1,6 +1,6 @@
-package io.nexus.api.admin.recovery.replay;
+package io.nexus.api.admin.recovery;
 
-import io.nexus.api.admin.recovery.ReplicaReport;
+import io.nexus.api.admin.recovery.replay.LogSummary;
 import io.nexus.crdt.Position;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
  * @param conflicting the tails whose allocations are adopted afterwards
  * @param losses one sentence for each log with entries that recovery cannot use; the report file stores these texts
  */
-public record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> losses) {
-    public static final TailPlan NONE = new TailPlan(null, List.of(), List.of());
+record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> losses) {
+    static final TailPlan NONE = new TailPlan(null, List.of(), List.of());
 
     private static final Comparator<Tail> UP_TO_DATE = Comparator.comparingInt((Tail tail) -> tail.log.incarnation())
             .thenComparingLong(tail -> tail.log.lastTerm())
             .thenComparingLong(tail -> tail.log.lastIndex());
 
     /** The entries of one node's log, from an index to its end. */
-    public record Tail(ReplicaReport node, LogSummary log, long firstIndex) {}
+    record Tail(ReplicaReport node, LogSummary log, long firstIndex) {}
 
-    public static TailPlan of(Position rows, List<ReplicaReport> copies) {
+    static TailPlan of(Position rows, List<ReplicaReport> copies) {
         List<Tail> candidates = new ArrayList<>();
         List<String> losses = new ArrayList<>();
         for (ReplicaReport copy : copies) {
